@@ -151,6 +151,7 @@ final class SourceCall implements PeerCalls.Asker {
             case Failure.StorageFailed ignored -> giveUp(failure.message());
             case Failure.BadRequest ignored -> giveUp(failure.message());
             case Failure.Forbidden ignored -> giveUp(failure.message());
+            case Failure.CacheFull ignored -> giveUp(failure.message());
             case Failure.Unavailable ignored -> giveUp(failure.message());
             case Failure.Timeout ignored -> giveUp(failure.message());
             case Failure.ClockDrift ignored -> giveUp(failure.message());

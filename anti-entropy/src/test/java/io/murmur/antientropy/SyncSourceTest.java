@@ -408,6 +408,16 @@ class SyncSourceTest {
         assertThat(headsOf(heads(old.cache(), null, 10, 5_001)).heads()).isEmpty();
     }
 
+    @Test
+    void anEvictionIsNoChangeAndHidesNone() {
+        Key evicted = key(partition, 1);
+        Version written = new Version(5_000L << 16, live(1, 1).version().node());
+        storage.held.put(evicted, new Cell.Live(written.later(1_000), Cell.ghostExpiry(written), new byte[0]));
+
+        assertThat(headsOf(heads(evicted.cache(), null, 10, 5_000)).heads()).hasSize(1);
+        assertThat(headsOf(heads(evicted.cache(), null, 10, 5_001)).heads()).isEmpty();
+    }
+
     // ---- who is answered, and when
 
     @Test

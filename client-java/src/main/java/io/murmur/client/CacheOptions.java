@@ -33,14 +33,29 @@ public final class CacheOptions {
         return with("ttl", timeToLive.toMillis() + "ms");
     }
 
-    /** Returns the same for a cache of which each node holds so many bytes at most: past that the values go that were used least lately. */
+    /** Returns the same for a cache of which each node holds so many bytes at most: past that values are evicted. */
     public CacheOptions withMaxBytes(long bytes) {
         return with("max-bytes", atLeastOne(bytes) + "B");
     }
 
-    /** Returns the same for a cache of which each node holds so many values at most: past that the values go that were used least lately. */
+    /** Returns the same for a cache of which each node holds so many values at most: past that values are evicted. */
     public CacheOptions withMaxEntries(long entries) {
         return with("max-entries", Long.toString(atLeastOne(entries)));
+    }
+
+    /** Choice of the values that go when a cache is past its bounds. */
+    public enum Eviction {
+        /** Values that are seldom read (S3-FIFO). The default. */
+        LFU,
+        /** Values that have been neither read nor written for long. */
+        LRU,
+        /** Only values with a time to live, those first that expire first. When the others fill the cache, writes are refused. */
+        TTL
+    }
+
+    /** Returns the same for a cache that evicts these values past its bounds. */
+    public CacheOptions withEviction(Eviction eviction) {
+        return with("eviction", eviction.name().toLowerCase(Locale.ROOT));
     }
 
     /** Returns the same for a cache that refuses writes past its bounds, and evicts nothing. */

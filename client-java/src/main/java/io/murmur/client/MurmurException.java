@@ -76,6 +76,9 @@ public abstract sealed class MurmurException extends RuntimeException {
         if (failure instanceof Failure.Forbidden) {
             return new Forbidden(message, effect);
         }
+        if (failure instanceof Failure.CacheFull) {
+            return new CacheFull(message, effect);
+        }
         throw new IllegalStateException("unexpected: " + failure);
     }
 
@@ -135,6 +138,15 @@ public abstract sealed class MurmurException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         StaleRing(String message, Failure.Effect effect) {
+            super(message, effect);
+        }
+    }
+
+    /** The cache is past its budget, and may not evict enough. */
+    public static final class CacheFull extends MurmurException {
+        private static final long serialVersionUID = 1L;
+
+        CacheFull(String message, Failure.Effect effect) {
             super(message, effect);
         }
     }

@@ -19,9 +19,11 @@ final class RetryPause {
         return Math.min(FIRST_NANOS * attempts, MAX_NANOS);
     }
 
-    /** The pause after a failure; {@link #NEVER} when the call itself is wrong. */
+    /** The pause after a failure; {@link #NEVER} when the call itself is wrong, or its cache is full. */
     static long nanos(int attempts, Failure failure) {
-        if (failure instanceof Failure.BadRequest || failure instanceof Failure.Forbidden) {
+        if (failure instanceof Failure.BadRequest
+                || failure instanceof Failure.Forbidden
+                || failure instanceof Failure.CacheFull) {
             return NEVER;
         }
         // Less load, a node that returns, the new ring: what these wait for takes a moment.

@@ -80,6 +80,7 @@ final class HintDecisions {
             case Failure.ClockDrift ignored -> Fate.DOUBTFUL;
             case Failure.BadRequest ignored -> Fate.DOUBTFUL;
             case Failure.Forbidden ignored -> Fate.DOUBTFUL;
+            case Failure.CacheFull ignored -> Fate.DOUBTFUL;
         };
     }
 }

@@ -15,7 +15,7 @@ public enum KeyEvent {
     SORTED_SET('z'),
     /** A value's time to live has ended. */
     EXPIRED('x'),
-    /** Never told here: what is evicted is not looked at one by one. */
+    /** Never told here: many values are evicted together, without a look at each. */
     EVICTED('e'),
     /** Never told here: there are no streams. */
     STREAM('t'),

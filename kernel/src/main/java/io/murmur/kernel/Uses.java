@@ -10,6 +10,9 @@ import java.util.function.Consumer;
  */
 public interface Uses {
 
+    /** More uses of a value are not counted. */
+    int MAX_USES = 3;
+
     /** Of a storage that counts none. */
     Uses NONE = new Uses() {
         @Override
@@ -18,11 +21,32 @@ public interface Uses {
         }
 
         @Override
-        public void set(Key key, int uses) {}
+        public Used of(Key key) {
+            return Used.never(key);
+        }
+
+        @Override
+        public void set(Used used) {}
     };
 
-    /** A value that has been used, so often at least once. */
-    record Used(Key key, int uses) {}
+    /**
+     * Uses of one value.
+     *
+     * @param uses 0 to {@link #MAX_USES}
+     * @param isPromoted whether the key was wanted before these uses: it was written again, be it over a value or over the trace of one, or was read from a table
+     */
+    record Used(Key key, int uses, boolean isPromoted) {
+
+        /** Returns the uses of a value that is new, or not in memory. */
+        public static Used never(Key key) {
+            return new Used(key, 0, false);
+        }
+
+        /** Returns whether nobody has wanted the value since it came: such values are the small queue of S3-FIFO. */
+        public boolean isOnProbation() {
+            return uses == 0 && !isPromoted;
+        }
+    }
 
     /**
      * Finds values that have been used.
@@ -32,6 +56,9 @@ public interface Uses {
      */
     void find(String cache, long upToTimestamp, int most, Consumer<List<Used>> then);
 
+    /** Returns the uses of a value; asking is no use. */
+    Used of(Key key);
+
     /** Has a value count as used so often; without effect where it is not in memory. */
-    void set(Key key, int uses);
+    void set(Used used);
 }

@@ -47,7 +47,7 @@ class AllKilledTest {
         for (int number = 0; number < WRITERS; number++) {
             writers.add(new Writer(number));
         }
-        try (LocalCluster cluster = cluster()) {
+        try (LocalCluster cluster = cluster(folder)) {
             for (int kill = 1; kill <= KILLS; kill++) {
                 try (MurmurClient client = client(cluster)) {
                     BlockingCache<String, String> cache = TestCluster.strings(client);
@@ -88,7 +88,7 @@ class AllKilledTest {
         }
     }
 
-    private LocalCluster cluster() throws Exception {
+    static LocalCluster cluster(Path folder) throws Exception {
         LocalCluster cluster = new LocalCluster(
                 folder.resolve("cluster"),
                 23_500 + (int) (ProcessHandle.current().pid() % 40) * 10,
@@ -114,7 +114,7 @@ class AllKilledTest {
         return cluster;
     }
 
-    private static MurmurClient client(LocalCluster cluster) {
+    static MurmurClient client(LocalCluster cluster) {
         MurmurClient.Builder builder = MurmurClient.builder();
         for (int node = 0; node < NODES; node++) {
             builder.seed(cluster.address(node));

@@ -220,7 +220,7 @@ class MadeCachesTest {
                 "create many --replicas 4 | 1 to 3",
                 "create many --ttl soon | 'soon'",
                 "create a/b | 1 to 64 of a-z A-Z 0-9 . _ - are needed",
-                "create many --eviction lru | has an eviction and no bound",
+                "create many --eviction fifo | eviction is lfu, lru, ttl or none",
                 "set none --ttl 1m | there is no cache 'none'",
                 "set few | nothing is to be changed",
                 "drop few | is in the nodes' configuration",

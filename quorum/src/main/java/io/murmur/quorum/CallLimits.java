@@ -21,7 +21,7 @@ final class CallLimits {
     private final QuorumSettings settings;
     private final QuorumCounters counters;
 
-    /** Caches that are past their budget, and evict nothing. */
+    /** Caches that are past their budget, and may not evict enough. */
     private final Set<String> full = new HashSet<>();
 
     CallLimits(QuorumSettings settings, QuorumCounters counters) {
@@ -64,11 +64,7 @@ final class CallLimits {
 
     private @Nullable Failure refusal(String cache, byte[] value) {
         if (full.contains(cache)) {
-            return new Failure.StorageFailed(
-                    "cache '" + cache
-                            + "' is full and evicts nothing; delete keys, raise its max-bytes or max-entries, or set"
-                            + " eviction=lru",
-                    Failure.Effect.NONE);
+            return new Failure.CacheFull(cache);
         }
         return value.length <= settings.limits().maxValueBytes()
                 ? null

@@ -68,6 +68,9 @@ final class CasAcceptor implements Promises {
     /** By slot, the greatest timestamp of all cells that have come, and of all ballots that were asked for. */
     private final long[] latest = new long[Slots.COUNT];
 
+    /** By slot, how many marks have come that evict. */
+    private final int[] evictions = new int[Slots.COUNT];
+
     private long greatest;
     /** Those promised longest ago first. */
     private final Map<Key, Promise> promises = new LinkedHashMap<>();
@@ -94,7 +97,12 @@ final class CasAcceptor implements Promises {
         /** Whether it was promised with a cell, for the next one. */
         private final boolean isAhead;
 
-        private Promise(Version ballot, long request, @Nullable Version unsettled, boolean isAhead) {
+        /** Marks that had evicted in its slot before the first of its key's ballots that are still promised. */
+        private final int evictionsBefore;
+
+        private Promise(
+                Version ballot, long request, @Nullable Version unsettled, boolean isAhead, int evictionsBefore) {
+            this.evictionsBefore = evictionsBefore;
             this.ballot = ballot;
             this.request = request;
             this.unsettled = unsettled;
@@ -107,7 +115,7 @@ final class CasAcceptor implements Promises {
         }
 
         private Promise with(Version missed) {
-            return new Promise(ballot, request, missed, isAhead);
+            return new Promise(ballot, request, missed, isAhead, evictionsBefore);
         }
     }
 
@@ -181,7 +189,7 @@ final class CasAcceptor implements Promises {
         if (promise != null && promise.ballot.equals(ballot)) {
             return promise.request == request ? null : ballot;
         }
-        put(key, new Promise(ballot, request, promise == null ? null : promise.unsettled, false));
+        promise(key, ballot, request, false);
         return null;
     }
 
@@ -200,12 +208,16 @@ final class CasAcceptor implements Promises {
             return isDoubled && greater.equals(next) ? null : greater;
         }
         if (next != null) {
-            put(key, new Promise(next, request, promise == null ? null : promise.unsettled, true));
+            promise(key, next, request, true);
         }
         return null;
     }
 
-    private void put(Key key, Promise promise) {
+    private void promise(Key key, Version ballot, long request, boolean isAhead) {
+        Promise former = promises.get(key);
+        Promise promise = former == null
+                ? new Promise(ballot, request, null, isAhead, evictions[key.slot()])
+                : new Promise(ballot, request, former.unsettled, isAhead, former.evictionsBefore);
         // At the end, even when the key is there already.
         remove(key);
         promises.put(key, promise);
@@ -252,6 +264,11 @@ final class CasAcceptor implements Promises {
             if (promise != null && promise.isMissing(version)) {
                 promises.replace(key, promise.with(version));
             }
+        } else if (ClearMark.isEviction(key, version)) {
+            // They come too often to go through all promises.
+            for (int slot = key.slot(); slot <= ClearMark.lastSlot(key); slot++) {
+                evictions[slot]++;
+            }
         } else if (above(key, version) != null) {
             String cache = ClearMark.cacheOf(key.cache());
             promises.replaceAll((one, promise) -> {
@@ -290,7 +307,10 @@ final class CasAcceptor implements Promises {
         }
         Promise promise = promises.isEmpty() ? null : promises.get(key);
         Version unsettled = promise == null ? null : promise.unsettled;
-        if (unsettled != null && !held.version().isAfter(unsettled)) {
+        boolean isEvictedSince = promise != null
+                && promise.evictionsBefore != evictions[key.slot()]
+                && held.version().isOfNobody();
+        if (isEvictedSince || (unsettled != null && !held.version().isAfter(unsettled))) {
             return Standing.UNSETTLED;
         }
         long floor = floor(key.slot());

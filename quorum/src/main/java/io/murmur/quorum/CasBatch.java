@@ -187,7 +187,8 @@ final class CasBatch {
 
     /** Returns what the key holds, under the new ballot. */
     Cell asBefore() {
-        Cell.Live visible = Cell.visible(current, wallMillis);
+        // A ghost stays one: a tombstone would be told as a deletion.
+        Cell.Live visible = Cell.isGhost(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
         return visible == null
                 ? new Cell.Tombstone(ballot)
                 : new Cell.Live(ballot, visible.expiresAtMillis(), visible.value());

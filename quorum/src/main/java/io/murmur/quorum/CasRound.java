@@ -8,7 +8,6 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +88,7 @@ final class CasRound {
             case PeerReply.BallotRejected by -> {
                 // Who goes by a floor has forgotten what it has promised, and may have forgotten what it has let
                 // through.
-                outbid |= by.version().node().equals(NodeId.GREATEST) ? 0 : bit;
+                outbid |= by.version().isOfNobody() ? 0 : bit;
                 tally.lose(place);
                 if (greater == null || by.version().isAfter(greater)) {
                     greater = by.version();

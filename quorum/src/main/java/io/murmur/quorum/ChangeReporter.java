@@ -88,7 +88,10 @@ public final class ChangeReporter implements CellObserver {
     @Override
     public void overwritten(Key key, Cell written) {
         // What is evicted was not changed, and what the cluster keeps for itself is nobody's.
-        if (!listeners.isEmpty() && !ClearMark.isEviction(key, written.version()) && !ReservedKey.is(key)) {
+        if (!listeners.isEmpty()
+                && !ClearMark.isEviction(key, written.version())
+                && !Cell.isGhost(written)
+                && !ReservedKey.is(key)) {
             String cache = ClearMark.cacheOf(key.cache());
             for (Listener listener : listeners.values()) {
                 if (listener.caches.contains(cache)) {

@@ -220,6 +220,7 @@ final class Coordinator {
             return false;
         }
         counters.read(key, visible != null);
+        SharedUses.share(this, key, visible, placement, 1 << placement.self);
         caller.answer(new ClientReply.Value(visible, cell == null ? null : cell.version(), 1), null);
         return true;
     }

@@ -8,40 +8,45 @@ import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.ShardSample.Value;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
- * Eviction of what is old in a cache that is past its budget.
+ * Eviction of values from all their owners, by age or one by one.
  *
  * <p><b>The problem.</b> Owners that drop keys each by itself answer with old values: one that was away when a key was overwritten holds the value of
  * before, and nobody is left who knows better.
  *
- * <p><b>The idea.</b> An eviction is a {@link ClearMark} whose version lies in the past: it takes all values of a partition that are not newer, on all owners
+ * <p><b>By age.</b> Such an eviction is a {@link ClearMark} whose version lies in the past: it takes all values of a partition that are not newer, on all owners
  * alike, and stands for them from then on. To all others it is what a deletion is that nobody waits for: a read finds the newest value or none, never an older
  * one, and owners that miss the mark get it from the others. What has been used since it came is written anew before, by an
  * atomic operation that changes nothing else, and so is newer than the mark (CLOCK: Corbató 1968).
  *
- * <p>The first living owner of a partition evicts; an owner that stays past its budget all the same does so as well. All write anew what they know to be used. On the
- * shard's thread.
+ * <p><b>One by one.</b> An atomic operation puts a {@linkplain Cell#ghostExpiry ghost} in the place of a value, unless the key has got another value meanwhile.
+ *
+ * <p>On the shard's thread.
  */
 final class Evictions {
 
-    /** Values that are written anew at the same time. */
+    /** Atomic operations of one eviction that are under way at the same time. */
     private static final int AT_ONCE = 32;
 
     /** At a time; what is used beyond them goes. */
-    private static final int MAX_RENEWED = 50_000;
+    private static final int MAX_FOUND = 150_000;
+
+    private static final byte[] NOTHING = {};
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final Coordinator coordinator;
     private final Replica replica;
-    private int renewing;
+    private int underWay;
 
     Evictions(QuorumEnvironment environment, QuorumSettings settings, Coordinator coordinator, Replica replica) {
         this.environment = environment;
@@ -50,41 +55,50 @@ final class Evictions {
         this.replica = replica;
     }
 
+    /** Returns how many atomic operations are under way. */
+    int underWay() {
+        return underWay;
+    }
+
     /**
-     * Evicts what is as old as a timestamp.
+     * Returns the slots in which this shard evicts. A partition that moves is left alone until it has its new owners.
      *
-     * @param slots those that may hold any of it
-     * @param isForAll whether to do so in all partitions that this node owns, and not in those alone whose first living owner it is
-     * @return in which share of the partitions that have such slots, and that this node owns
+     * @param isForAll whether these are all that this node owns, and not those alone whose first living owner it is
      */
-    double evict(CacheSettings cache, long upToTimestamp, BitSet slots, boolean isForAll) {
+    BitSet slots(CacheSettings cache, boolean isForAll) {
         Ring ring = environment.ring().current();
-        int owned = 0;
-        int evicted = 0;
+        BitSet slots = new BitSet();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            int firstSlot = ring.firstSlot(partition);
-            int next = slots.nextSetBit(firstSlot);
-            boolean isAny = next >= 0 && next < firstSlot + ring.slotsPerPartition();
-            // One that moves is left alone until it has its new owners.
-            if (isAny && settings.isOwn(partition) && !ring.isMoving(partition)) {
+            if (settings.isOwn(partition) && !ring.isMoving(partition)) {
+                int firstSlot = ring.firstSlot(partition);
                 ReplicaPlan plan = coordinator.plans.placement(firstSlot, cache.replicas());
-                int alive = coordinator.plans.alive(plan);
-                owned += plan.self < 0 ? 0 : 1;
-                if (plan.self >= 0 && (isForAll || Integer.numberOfTrailingZeros(alive) == plan.self)) {
-                    evicted++;
-                    mark(
-                            ClearMark.key(cache.name(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
-                            ClearMark.evicting(upToTimestamp),
-                            plan,
-                            alive);
+                if (plan.self >= 0
+                        && (isForAll || Integer.numberOfTrailingZeros(coordinator.plans.alive(plan)) == plan.self)) {
+                    slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
                 }
             }
         }
-        return owned == 0 ? 0 : (double) evicted / owned;
+        return slots;
     }
 
-    /** Nobody waits for the answers. */
-    private void mark(Key key, Cell mark, ReplicaPlan plan, int alive) {
+    /** Evicts what is as old as a timestamp, in the partitions that have any of these slots. Nobody waits for the answers. */
+    void evictByAge(CacheSettings cache, long upToTimestamp, BitSet slots) {
+        Ring ring = environment.ring().current();
+        slots.stream()
+                .map(ring::partitionOf)
+                .distinct()
+                .filter(partition -> !ring.isMoving(partition))
+                .forEach(partition -> {
+                    int firstSlot = ring.firstSlot(partition);
+                    mark(
+                            ClearMark.key(cache.name(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
+                            ClearMark.evicting(upToTimestamp),
+                            coordinator.plans.placement(firstSlot, cache.replicas()));
+                });
+    }
+
+    private void mark(Key key, Cell mark, ReplicaPlan plan) {
+        int alive = coordinator.plans.alive(plan);
         for (int place = 0; place < plan.size(); place++) {
             PeerRequest.Write write =
                     new PeerRequest.Write(coordinator.calls.nextId(), plan.epoch, deadlineNanos(), key, mark);
@@ -96,81 +110,116 @@ final class Evictions {
         }
     }
 
+    /**
+     * Evicts these very values.
+     *
+     * @param then told how many have gone
+     */
+    void evictEach(List<Value> values, IntConsumer then) {
+        new InTurn<>(values, this::evict, then).begin();
+    }
+
+    private void evict(Value value, Consumer<Boolean> then) {
+        change(
+                value.key(),
+                (current, wallMillis) -> current != null
+                                && current.version().timestamp() == value.timestamp()
+                                && mayEvict(value.key(), current)
+                        ? new ChangeFunction.Step.Put<>(NOTHING, Cell.ghostExpiry(current.version()), true)
+                        : new ChangeFunction.Step.Keep<>(false),
+                then);
+    }
+
+    /** The cache may have got other settings since the value was chosen. */
+    private boolean mayEvict(Key key, Cell.Live value) {
+        CacheSettings cache = settings.caches().get(key.cache());
+        return cache != null
+                && settings.caches().isBounded(cache)
+                && cache.budget().eviction().mayEvict(value.expiresAtMillis());
+    }
+
+    /**
+     * Writes anew what is as old as a timestamp in these slots, and has been used.
+     *
+     * @param isMainQueue whether they have outlived the values that came with them and were never used
+     * @param then told how many values got another round
+     */
+    void renewUsed(CacheSettings cache, long upToTimestamp, BitSet slots, boolean isMainQueue, IntConsumer then) {
+        environment.storage().uses().find(cache.name(), upToTimestamp, MAX_FOUND, found -> {
+            List<Uses.Used> own = found.stream()
+                    .filter(used -> slots.get(used.key().slot()) && rounds(used, isMainQueue) > 0)
+                    .toList();
+            new InTurn<>(own, (used, done) -> renew(used.key(), upToTimestamp, rounds(used, isMainQueue), done), then)
+                    .begin();
+        });
+    }
+
+    /** Each use buys a round, but for the one that has taken a value out of the small queue. */
+    private static int rounds(Uses.Used used, boolean isMainQueue) {
+        return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
+    }
+
+    private void renew(Key key, long upToTimestamp, int rounds, Consumer<Boolean> then) {
+        change(
+                key,
+                (current, wallMillis) -> current != null
+                                && Long.compareUnsigned(current.version().timestamp(), upToTimestamp) <= 0
+                        ? new ChangeFunction.Step.Put<>(current.value(), current.expiresAtMillis(), true)
+                        : new ChangeFunction.Step.Keep<>(false),
+                isDone -> {
+                    environment.storage().uses().set(new Uses.Used(key, rounds - 1, true));
+                    then.accept(isDone);
+                });
+    }
+
+    /** Changes a key, unless its value is known to be gone, and tells whether it was changed. */
+    private void change(Key key, ChangeFunction<Boolean> change, Consumer<Boolean> then) {
+        Storage.ReadOutcome.Found here = environment.storage().readAtOnce(key);
+        if (here != null && Cell.visible(here.cell(), environment.clock().wallMillis()) == null) {
+            then.accept(false);
+            return;
+        }
+        underWay++;
+        coordinator.change(key, deadlineNanos(), change, null, outcome -> {
+            underWay--;
+            then.accept(outcome instanceof CasOutcome.Done<Boolean> done && done.answer());
+        });
+    }
+
     private long deadlineNanos() {
         return environment.clock().monotonicNanos() + settings.writeTimeout().toNanos();
     }
 
-    /** Returns how many values are being written anew. */
-    int renewing() {
-        return renewing;
-    }
+    /** Work on many values, some at a time, behind whatever else there is to do. */
+    private final class InTurn<T> {
 
-    /** Writes anew what is as old as a timestamp, and has been used. */
-    void renewUsed(CacheSettings cache, long upToTimestamp) {
-        environment
-                .storage()
-                .uses()
-                .find(cache.name(), upToTimestamp, MAX_RENEWED, used -> new Renewal(upToTimestamp, used).begin());
-    }
+        private final Iterator<T> left;
+        private final BiConsumer<T, Consumer<Boolean>> work;
+        private final IntConsumer then;
+        private int workers = AT_ONCE;
+        private int changed;
 
-    /** Values that get another round: each gets a new version, some at a time. */
-    private final class Renewal {
-        private final long upToTimestamp;
-        private final Deque<Uses.Used> left;
-
-        Renewal(long upToTimestamp, List<Uses.Used> used) {
-            this.upToTimestamp = upToTimestamp;
-            this.left = new ArrayDeque<>(used);
+        InTurn(List<T> all, BiConsumer<T, Consumer<Boolean>> work, IntConsumer then) {
+            this.left = all.iterator();
+            this.work = work;
+            this.then = then;
         }
 
         void begin() {
-            for (int i = 0; i < AT_ONCE; i++) {
+            for (int worker = 0; worker < AT_ONCE; worker++) {
                 next();
             }
         }
 
         private void next() {
-            for (int looked = 0; looked < AT_ONCE; looked++) {
-                Uses.Used one = left.poll();
-                if (one == null) {
-                    return;
-                }
-                if (isHeld(one.key())) {
-                    renew(one);
-                    return;
-                }
-                environment.storage().uses().set(one.key(), 0);
+            if (left.hasNext()) {
+                work.accept(left.next(), isChanged -> {
+                    changed += isChanged ? 1 : 0;
+                    environment.timers().after(Duration.ZERO, this::next);
+                });
+            } else if (--workers == 0) {
+                then.accept(changed);
             }
-            goOn();
-        }
-
-        /** Behind whatever else there is to do. */
-        private void goOn() {
-            environment.timers().after(Duration.ZERO, this::next);
-        }
-
-        private void renew(Uses.Used used) {
-            renewing++;
-            coordinator.change(used.key(), deadlineNanos(), this::renewed, null, outcome -> {
-                renewing--;
-                environment.storage().uses().set(used.key(), used.uses() - 1);
-                goOn();
-            });
-        }
-
-        private boolean isHeld(Key key) {
-            Storage.ReadOutcome.Found found = environment.storage().readAtOnce(key);
-            return found != null && found.cell() instanceof Cell.Live live && isOld(live);
-        }
-
-        private boolean isOld(Cell cell) {
-            return Long.compareUnsigned(cell.version().timestamp(), upToTimestamp) <= 0;
-        }
-
-        private ChangeFunction.Step<Boolean> renewed(Cell.@Nullable Live current, long wallMillis) {
-            return current != null && isOld(current)
-                    ? new ChangeFunction.Step.Put<>(current.value(), current.expiresAtMillis(), true)
-                    : new ChangeFunction.Step.Keep<>(false);
         }
     }
 }

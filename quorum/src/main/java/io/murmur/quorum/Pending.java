@@ -77,6 +77,7 @@ sealed interface Pending extends PeerCalls.Asker
             case Failure.Overloaded f -> f;
             case Failure.BadRequest f -> f;
             case Failure.Forbidden f -> f;
+            case Failure.CacheFull f -> f;
             case Failure.Unavailable f -> f;
         };
     }
@@ -97,6 +98,7 @@ sealed interface Pending extends PeerCalls.Asker
             case Failure.Overloaded f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.BadRequest f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.Forbidden f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
+            case Failure.CacheFull f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.Unavailable ignored -> timeout;
             case Failure.Timeout ignored -> timeout;
         };
@@ -116,6 +118,7 @@ sealed interface Pending extends PeerCalls.Asker
             case Failure.ClockDrift ignored -> false;
             case Failure.BadRequest ignored -> false;
             case Failure.Forbidden ignored -> false;
+            case Failure.CacheFull ignored -> false;
         };
     }
 }

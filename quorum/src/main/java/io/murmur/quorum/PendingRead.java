@@ -124,8 +124,7 @@ final class PendingRead implements Pending {
             return;
         }
         coordinator.hedgeBudget.earn();
-        id = coordinator.calls.nextId();
-        coordinator.calls.await(id, this);
+        id = coordinator.calls.open(this);
         int targets = requirement.nearest(alive, call.nearest, placement);
         askedFirst = targets;
         int first = firstOf(targets);
@@ -445,6 +444,7 @@ final class PendingRead implements Pending {
         }
         call.answer(cell, holders);
         int others = call.isSampled ? coordinator.plans.alive(placement) & ~asked : 0;
+        SharedUses.share(coordinator, call.track.key, cell, placement, asked | others);
         if ((outstanding | others) != 0) {
             new LateAnswers(call, id, cell, holders | older, outstanding).await(others);
         }

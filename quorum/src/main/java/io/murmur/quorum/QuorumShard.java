@@ -169,7 +169,7 @@ public final class QuorumShard {
 
     /** Calls on their way; 0 when a stopping node has drained. Of what this node does by itself nobody waits for the end. */
     public int pendingCalls() {
-        return coordinator.pendingCalls() - evictions.renewing();
+        return coordinator.pendingCalls() - evictions.underWay();
     }
 
     /**

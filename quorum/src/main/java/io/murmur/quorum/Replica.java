@@ -123,7 +123,7 @@ final class Replica {
                 boolean isClear = ClearMark.isKey(write.key());
                 Version promised = isClear ? notCleared(write, arrivedNanos) : ballots.outbidding(write.key(), version);
                 boolean mayBeMissed = ballots.mayHaveGone(write.key(), version);
-                if (promised != null) {
+                if (promised != null || ClearMark.isEviction(write.key(), version)) {
                     ballots.writing(write.key(), version);
                 }
                 ballots.came(write.key(), version);
@@ -335,8 +335,7 @@ final class Replica {
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
                 // What stands for the forgotten dead is held by nobody.
-                boolean isOfNobody = version.node().equals(NodeId.GREATEST);
-                boolean mayHideIt = promised != null || mayBeMissed || isOfNobody;
+                boolean mayHideIt = promised != null || mayBeMissed || version.isOfNobody();
                 // Two clients have chosen the same version: what is remembered is of the other's write.
                 boolean isAnothers = version.equals(write.cell().version());
                 PeerReply recalled = isAnothers ? null : recalled(write, epoch, mayHideIt);

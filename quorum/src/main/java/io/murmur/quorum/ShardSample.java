@@ -43,6 +43,7 @@ public final class ShardSample {
     private final int enough;
     private final Consumer<@Nullable Found> then;
     private final Map<String, List<Value>> values = new HashMap<>();
+    private final Map<String, Integer> ghosts = new HashMap<>();
     private boolean hasWrapped;
     private @Nullable Key last;
     private int limit = FIRST_PAGE;
@@ -53,20 +54,20 @@ public final class ShardSample {
     /**
      * Value of a key.
      *
-     * @param slot of its key
      * @param timestamp of its version
      * @param bytes as of {@link CacheBudget#bytesOf}
      * @param expiresAtMillis as of {@link Cell.Live}
      */
-    public record Value(int slot, long timestamp, long bytes, long expiresAtMillis) {}
+    public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {}
 
     /**
      * What was found.
      *
      * @param byCache values by the names of their caches
+     * @param ghosts how many {@linkplain Cell#ghostExpiry ghosts} each cache has
      * @param times how often as many the whole shard holds
      */
-    public record Found(Map<String, List<Value>> byCache, double times) {
+    public record Found(Map<String, List<Value>> byCache, Map<String, Integer> ghosts, double times) {
 
         /** Returns whether these are all values of the shard. */
         boolean isWhole() {
@@ -146,20 +147,24 @@ public final class ShardSample {
         for (Storage.Entry entry : page.entries()) {
             int slot = entry.key().slot();
             if (isEnough() && last != null && (last.slot() != slot || seenOfAll > 2 * MAX_TIMES * enough)) {
-                then.accept(new Found(values, times(slot)));
+                then.accept(new Found(values, ghosts, times(slot)));
                 return;
             }
             last = entry.key();
             seenOfAll++;
             bytes += entry.cell().weightBytes();
             boolean isWanted = wanted.test(entry.key().cache());
-            seen += isWanted ? 1 : 0;
+            if (Cell.isGhost(entry.cell())) {
+                ghosts.merge(entry.key().cache(), 1, Integer::sum);
+            } else if (isWanted) {
+                seen++;
+            }
             Cell.Live live = Cell.visible(entry.cell(), now);
             largest = Math.max(largest, live == null ? 0 : live.value().length);
             if (live != null && isWanted && owned.test(slot)) {
                 values.computeIfAbsent(entry.key().cache(), name -> new ArrayList<>())
                         .add(new Value(
-                                slot,
+                                entry.key(),
                                 live.version().timestamp(),
                                 CacheBudget.bytesOf(entry.key(), live),
                                 live.expiresAtMillis()));
@@ -167,7 +172,7 @@ public final class ShardSample {
         }
         boolean isMore = page.more() && !page.entries().isEmpty();
         if (!isMore && (hasWrapped || firstSlot == 0)) {
-            then.accept(new Found(values, 1));
+            then.accept(new Found(values, ghosts, 1));
             return;
         }
         if (!isMore) {

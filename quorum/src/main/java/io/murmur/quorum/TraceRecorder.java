@@ -236,6 +236,7 @@ final class TraceRecorder {
             case Failure.Overloaded f -> new Failure.Overloaded(cut(f.where()));
             case Failure.BadRequest f -> new Failure.BadRequest(cut(f.detail()));
             case Failure.Forbidden f -> new Failure.Forbidden(cut(f.detail()));
+            case Failure.CacheFull f -> f;
             case Failure.Unavailable f -> f;
             case Failure.Timeout f -> f;
             case Failure.StaleRing f -> f;

@@ -30,8 +30,9 @@
  *   <li>{@link io.murmur.quorum.ChangeReporter}: what an owner tells of changes; {@link io.murmur.quorum.ChangeTracker}: when others may count on that; {@link
  *       io.murmur.quorum.ChangeJournal}: what is kept of it for followers.
  *   <li>{@link io.murmur.quorum.ClearResult}: what became of clearing a cache, which is a write of one mark for each partition.
- *   <li>{@link io.murmur.quorum.EvictionSchedule}: when a cache is past its budget, by a {@link io.murmur.quorum.ShardSample}; {@link
- *       io.murmur.quorum.Evictions}: how its oldest values go; {@link io.murmur.quorum.CacheUse}: what there is of it; {@link
+ *   <li>{@link io.murmur.quorum.EvictionSchedule}: when a {@link io.murmur.quorum.BoundedCache} is past its budget, by a {@link io.murmur.quorum.ShardSample}; {@link
+ *       io.murmur.quorum.EvictionChoice} (pure): which values go, by {@link io.murmur.quorum.SharedUses}; {@link
+ *       io.murmur.quorum.Evictions}: how they go; {@link io.murmur.quorum.CacheUse}: what there is of it; {@link
  *       io.murmur.quorum.BudgetForecast}: what another budget would change.
  *   <li>{@link io.murmur.quorum.ReplicaPlan}, {@link io.murmur.quorum.QuorumRule}, {@link io.murmur.quorum.ResponseTracker} (pure): who owns a key,
  *       what a level asks of them, and whether it is met.

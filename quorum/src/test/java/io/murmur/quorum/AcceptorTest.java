@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.Storage.StorageFault;
 import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerReply;
@@ -288,5 +289,37 @@ class AcceptorTest {
         bench.storage.held.put(KEY, cell(EARLIER));
 
         assertThat(read().standing()).isEqualTo(Standing.UNSETTLED);
+    }
+
+    /** As a storage has it, the key then holds a tombstone of the mark's version. */
+    private void evictByAge() {
+        Cell mark = ClearMark.evicting(EARLIER.timestamp());
+        bench.receive(
+                THIRD,
+                new PeerRequest.Write(
+                        ++lastId, 1, bench.inFiveSeconds(), ClearMark.key(KEY.cache(), KEY.slot(), KEY.slot()), mark));
+        bench.storage.held.put(KEY, new Cell.Tombstone(mark.version()));
+    }
+
+    /** Else a reader is told that the value is gone, and then finds what the operation has made of it. */
+    @Test
+    void anEvictionThatAnOperationUnderWayHasMissedIsNotSettled() {
+        write(cell(EARLIER));
+        prepare(BALLOT);
+
+        evictByAge();
+
+        assertThat(read().standing()).isEqualTo(PeerReply.Standing.UNSETTLED);
+        prepare(LATER);
+        assertThat(((Promised) reply()).settled()).isFalse();
+    }
+
+    @Test
+    void anEvictionBeforeAPromiseIsSettled() {
+        evictByAge();
+
+        prepare(BALLOT);
+
+        assertThat(((Promised) reply()).settled()).isTrue();
     }
 }

@@ -126,8 +126,16 @@ final class Bench {
                 }
 
                 @Override
-                public void set(Key key, int uses) {
-                    used.removeIf(one -> one.key().equals(key));
+                public Used of(Key key) {
+                    return used.stream()
+                            .filter(one -> one.key().equals(key))
+                            .findAny()
+                            .orElse(Used.never(key));
+                }
+
+                @Override
+                public void set(Used now) {
+                    used.replaceAll(one -> one.key().equals(now.key()) ? now : one);
                 }
             };
         }

@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
+import io.murmur.kernel.Level;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
+import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -122,8 +125,7 @@ class EvictionsTest {
 
             other.pass(TWO_LOOKS);
 
-            assertThat(other.sentTo(SECOND, PeerRequest.Write.class).isEmpty())
-                    .isEqualTo(eviction == CacheBudget.Eviction.NONE);
+            assertThat(other.sentTo(SECOND, PeerRequest.Write.class).isEmpty()).isEqualTo(!eviction.isByUse());
         }
     }
 
@@ -148,7 +150,7 @@ class EvictionsTest {
     @Test
     void whatHasBeenUsedIsWrittenAnewBeforeTheRestGoes() {
         Key used = hold(SELF).get(0);
-        bench.storage.used.add(new Uses.Used(used, 1));
+        bench.storage.used.add(new Uses.Used(used, 1, false));
         bench.storage.isInMemory = true;
         bench.adopt(bench.ring);
 
@@ -156,5 +158,41 @@ class EvictionsTest {
 
         assertThat(bench.lastTo(SECOND, PeerRequest.Prepare.class).key()).isEqualTo(used);
         assertThat(marksTo(SECOND)).isEmpty();
+    }
+
+    @Test
+    void ownersHearOfTheFirstReadsThatTheyWereNotAskedFor() {
+        Key key = hold(SECOND).get(0);
+        bench.storage.isInMemory = true;
+
+        bench.call(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), key, Level.ONE));
+        bench.storage.used.add(new Uses.Used(key, Uses.MAX_USES, true));
+        bench.call(new ClientRequest.Get(2, 1, bench.inFiveSeconds(), key, Level.ONE));
+
+        assertThat(bench.replies).hasSize(2);
+        assertThat(bench.sent).extracting(Bench.Sent::to).containsExactlyInAnyOrder(SECOND, THIRD);
+        assertThat(bench.lastTo(SECOND, PeerRequest.ReadDigest.class).key()).isEqualTo(key);
+    }
+
+    /** Returns what is to be accepted for a value with a time to live that is too much, when the second owner holds this for its key. */
+    private Cell evictedWhereAnotherHolds(UnaryOperator<Cell.Live> held) {
+        CacheSettings cache = small().within(new CacheBudget(Long.MAX_VALUE, 1, CacheBudget.Eviction.TTL));
+        Bench other = new Bench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
+        Key key = hold(SELF).get(0);
+        Cell.Live expiring =
+                new Cell.Live(new Version(timestampOf(key), SELF), Bench.WALL_MILLIS + 60_000, new byte[9]);
+        other.storage.held.put(key, expiring);
+        other.adopt(other.ring);
+        other.pass(Duration.ofMillis(1_001));
+        other.answer(SECOND, held.apply(expiring));
+        return other.lastTo(SECOND, PeerRequest.Accept.class).cell();
+    }
+
+    @Test
+    void aValueThatGoesByItselfLeavesAGhostUnlessItsKeyHasGotAnother() {
+        assertThat(evictedWhereAnotherHolds(same -> same)).matches(Cell::isGhost);
+        assertThat(evictedWhereAnotherHolds(old -> new Cell.Live(old.version().later(1), Cell.NEVER, new byte[5])))
+                .isInstanceOfSatisfying(
+                        Cell.Live.class, kept -> assertThat(kept.value()).hasSize(5));
     }
 }

@@ -36,6 +36,11 @@ final class AtomicLoad implements Load {
 
     private static final int CLEARS = 25;
 
+    /** Where values are evicted there are so many keys more, and all clients stay with one for so long: each lies idle, and then calls meet at it. */
+    private static final int IDLE_KEYS = 19;
+
+    private static final long STAY_NANOS = 150_000_000;
+
     private final Place place;
     private final List<Key> keys;
     private final int clientCount;
@@ -48,7 +53,7 @@ final class AtomicLoad implements Load {
     AtomicLoad(Place place) {
         this.place = place;
         RandomGenerator random = place.random();
-        this.keys = keys(place.seed(), random.nextInt(1, 4));
+        this.keys = keys(place.seed(), random.nextInt(1, 4) + (place.settings().areValuesEvicted() ? IDLE_KEYS : 0));
         this.clientCount = random.nextInt(2, 6);
         this.calls = random.nextInt(150, 400);
         this.pauseNanos = random.nextLong(5, 25) * 1_000_000_000 * clientCount / calls;
@@ -96,7 +101,8 @@ final class AtomicLoad implements Load {
 
     @Override
     public List<Violation> check(long healedNanos) {
-        LinearizabilityCheck check = new LinearizabilityCheck(DRIFT);
+        LinearizabilityCheck check =
+                new LinearizabilityCheck(DRIFT, place.settings().eviction());
         List<Violation> violations = new ArrayList<>();
         history.forEach((key, operations) -> {
             Verdict verdict = check.check(operations);
@@ -145,7 +151,10 @@ final class AtomicLoad implements Load {
                 return null;
             }
             List<NodeId> askable = place.coordinators().get();
-            Key key = keys.get(random.nextInt(keys.size()));
+            Key key = keys.get(
+                    place.settings().areValuesEvicted()
+                            ? (int) (place.world().nowNanos() / STAY_NANOS % keys.size())
+                            : random.nextInt(keys.size()));
             return new AtomicClient.Call(
                     askable.get(random.nextInt(askable.size())), key, action(values, lastSeen.get(key), random));
         }

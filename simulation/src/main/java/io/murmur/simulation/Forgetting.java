@@ -10,12 +10,13 @@ import java.util.Set;
 
 /**
  * Rules of what of one key may have been forgotten: a deletion, or a value that has expired, once it is old enough (invariant 5). A read rests on
- * nothing then. Pure.
+ * nothing then, or on an eviction of before. Pure.
  */
 final class Forgetting {
 
     private final List<Operation> forgettable;
     private final long purgeAfterMillis;
+    private final boolean areValuesEvicted;
 
     /**
      * @param operations on one key
@@ -23,6 +24,7 @@ final class Forgetting {
      * @param areValuesEvicted whether any value may have died by itself
      */
     Forgetting(List<Operation> operations, Duration purgeAfter, boolean areValuesEvicted) {
+        this.areValuesEvicted = areValuesEvicted;
         this.forgettable = areValuesEvicted ? operations : forgettable(operations);
         // Clocks name the moment of the writing and of the forgetting.
         this.purgeAfterMillis = purgeAfter
@@ -64,7 +66,8 @@ final class Forgetting {
 
     /** Whether the later one may have found nothing because what had taken the earlier one's place was dead, and old enough. */
     boolean mayExplain(Operation earlier, Operation later) {
-        if (!(later.result() instanceof Operation.Read read) || read.seen() != null) {
+        if (!(later.result() instanceof Operation.Read read)
+                || (read.seen() != null && !(areValuesEvicted && read.seen().isOfNobody()))) {
             return false;
         }
         long nowMillis = wallMillis(later.completedNanos());

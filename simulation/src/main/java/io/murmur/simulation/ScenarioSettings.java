@@ -1,5 +1,6 @@
 package io.murmur.simulation;
 
+import io.murmur.kernel.CacheBudget;
 import java.time.Duration;
 
 /**
@@ -12,7 +13,7 @@ import java.time.Duration;
  * @param isSentAgain whether clients that hear nothing send the same call again by way of other nodes, for processes by which it takes effect
  *     once all the same
  * @param areCachesCleared whether clients clear whole caches
- * @param areValuesEvicted whether processes may drop values by themselves: then a read may find nothing, but never an older value
+ * @param eviction which values processes may drop by themselves: then a read may find nothing, but never an older value
  * @param areReadsKept whether clients keep what they have read, for processes that tell them when it has changed
  * @param areChangesFollowed whether clients follow all changes, for processes that answer {@link io.murmur.kernel.message.ClientRequest.GetChanges}
  */
@@ -22,11 +23,15 @@ public record ScenarioSettings(
         Duration purgeAfter,
         boolean isSentAgain,
         boolean areCachesCleared,
-        boolean areValuesEvicted,
+        CacheBudget.Eviction eviction,
         boolean areReadsKept,
         boolean areChangesFollowed) {
 
     /** For processes that keep no hints, forget nothing within a run, do twice what they are asked twice, and clear and evict nothing. */
-    public static final ScenarioSettings DEFAULT =
-            new ScenarioSettings(0, Duration.ofSeconds(3), Duration.ofHours(1), false, false, false, false, false);
+    public static final ScenarioSettings DEFAULT = new ScenarioSettings(
+            0, Duration.ofSeconds(3), Duration.ofHours(1), false, false, CacheBudget.Eviction.NONE, false, false);
+
+    boolean areValuesEvicted() {
+        return eviction != CacheBudget.Eviction.NONE;
+    }
 }

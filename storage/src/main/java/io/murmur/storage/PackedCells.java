@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *   0  timestamp of the version
  *   8  node of the version, as a number
  *  10  cache, as a number
- *  12  length of the key, kind, uses, whether it is in the main queue, and how many bytes at the end are not used
- *  16  expiry, where there is one; the key; the value
+ *  12  length of the key, kind, length of the value
+ *  16  expiry, where there is one; the key; the value; perhaps bytes that are not used
  * </pre>
  *
  * <p>A value of 100 bytes with a key of 24 takes 152 bytes of heap; as a key, a cell and a version they would take 224, and five objects to
@@ -43,11 +43,7 @@ final class PackedCells {
     private static final int KEY_MASK = (1 << 17) - 1;
     private static final int KIND_SHIFT = 17;
     private static final int KIND_MASK = 3;
-    private static final int USES_SHIFT = 19;
-    private static final int USES_MASK = 3;
-    private static final int IN_MAIN = 1 << 21;
-    private static final int UNUSED_SHIFT = 22;
-    private static final int MAX_UNUSED = (1 << 10) - 1;
+    private static final int VALUE_SHIFT = 19;
 
     private static final int TOMBSTONE = 0;
     private static final int LIVE = 1;
@@ -65,16 +61,7 @@ final class PackedCells {
     private final Names<String> caches = new Names<>();
 
     /** A record that refers to key and cell as they are. */
-    private static final class Whole {
-        final Key key;
-        final Cell cell;
-        int state;
-
-        Whole(Key key, Cell cell) {
-            this.key = key;
-            this.cell = cell;
-        }
-    }
+    private record Whole(Key key, Cell cell) {}
 
     /** Numbers for the few names that millions of records share. */
     private static final class Names<T> {
@@ -106,50 +93,45 @@ final class PackedCells {
         }
     }
 
-    /** A record that has not been used yet. */
+    /** Returns a new record. */
     Object of(Key key, Cell cell) {
         int length = packedLength(key, cell);
-        int node = nodes.numberOf(cell.version().node());
-        int cache = caches.numberOf(key.cache());
-        if (length < 0 || node < 0 || cache < 0) {
-            return new Whole(key, cell);
+        if (length >= 0) {
+            byte[] packed = new byte[length];
+            if (pack(packed, key, cell)) {
+                return packed;
+            }
         }
-        byte[] packed = new byte[length];
-        SHORT.set(packed, CACHE_AT, (short) cache);
-        pack(packed, key, cell, node, 0, 0);
-        return packed;
+        return new Whole(key, cell);
     }
 
     /** Writes another cell of its key over a record, when it has just about the right length. */
     boolean overwrite(Object record, Key key, Cell cell) {
-        int length = packedLength(key, cell);
-        int node = nodes.numberOf(cell.version().node());
-        if (!(record instanceof byte[] packed) || length < 0 || node < 0) {
-            return false;
-        }
-        int unused = packed.length - length;
-        // A quarter may lie idle: else each change of length would leave a record in the queue that is nobody's.
-        if (unused < 0 || unused > Math.min(MAX_UNUSED, packed.length / 4)) {
-            return false;
-        }
-        // A value that is written anew, to outlive an eviction, is as a new one: the owners that wrote it have not used
-        // it.
-        int kept = hasValue(packed, cell) ? IN_MAIN : (USES_MASK << USES_SHIFT) | IN_MAIN;
-        pack(packed, key, cell, node, unused, state(packed) & kept);
-        return true;
+        return record instanceof byte[] packed
+                && fits(packedLength(key, cell), packed.length)
+                && pack(packed, key, cell);
     }
 
-    private static boolean hasValue(byte[] packed, Cell cell) {
+    /** Returns whether a record of this length is to use a place. A quarter may lie idle: else each change of length would need another place. */
+    static boolean fits(int length, int place) {
+        return length >= 0 && length <= place && place - length <= place / 4;
+    }
+
+    /** Returns whether a record has the value of a cell, whatever their versions are. */
+    static boolean hasValue(byte[] packed, Cell cell) {
         int state = state(packed);
-        int from = bodyAt(kind(state)) + (state & KEY_MASK);
-        int to = packed.length - (state >>> UNUSED_SHIFT);
+        int from = valueAt(state);
         return kind(state) != TOMBSTONE
                 && cell instanceof Cell.Live live
-                && Arrays.equals(packed, from, to, live.value(), 0, live.value().length);
+                && Arrays.equals(packed, from, from + (state >>> VALUE_SHIFT), live.value(), 0, live.value().length);
+    }
+
+    private static int valueAt(int state) {
+        return bodyAt(kind(state)) + (state & KEY_MASK);
     }
 
     /** Less than 0 when it is not to be packed. */
-    private static int packedLength(Key key, Cell cell) {
+    static int packedLength(Key key, Cell cell) {
         return switch (cell) {
             case Cell.Tombstone ignored -> BODY_AT + key.bytes().length;
             case Cell.Live live ->
@@ -167,20 +149,29 @@ final class PackedCells {
         return kind == LIVE_WITH_EXPIRY ? BODY_AT + Long.BYTES : BODY_AT;
     }
 
-    private static void pack(byte[] packed, Key key, Cell cell, int node, int unused, int kept) {
+    /** Writes a record to the beginning of an array that is long enough. Returns false, and writes nothing, when no number is left for its node or its cache. */
+    boolean pack(byte[] packed, Key key, Cell cell) {
+        int node = nodes.numberOf(cell.version().node());
+        int cache = caches.numberOf(key.cache());
+        if (node < 0 || cache < 0) {
+            return false;
+        }
+        int valueBytes = cell instanceof Cell.Live live ? live.value().length : 0;
         byte[] name = key.bytes();
         int kind = cell instanceof Cell.Live live ? kindOf(live) : TOMBSTONE;
         int at = bodyAt(kind);
         LONG.set(packed, 0, cell.version().timestamp());
         SHORT.set(packed, NODE_AT, (short) node);
-        INT.set(packed, STATE_AT, kept | name.length | (kind << KIND_SHIFT) | (unused << UNUSED_SHIFT));
+        SHORT.set(packed, CACHE_AT, (short) cache);
+        INT.set(packed, STATE_AT, name.length | (kind << KIND_SHIFT) | (valueBytes << VALUE_SHIFT));
         System.arraycopy(name, 0, packed, at, name.length);
         if (cell instanceof Cell.Live live) {
             if (kind == LIVE_WITH_EXPIRY) {
                 LONG.set(packed, BODY_AT, live.expiresAtMillis());
             }
-            System.arraycopy(live.value(), 0, packed, at + name.length, live.value().length);
+            System.arraycopy(live.value(), 0, packed, at + name.length, valueBytes);
         }
+        return true;
     }
 
     boolean isOf(Object record, Key key) {
@@ -207,10 +198,7 @@ final class PackedCells {
         }
         long expiry = kind == LIVE_WITH_EXPIRY ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
         return new Cell.Live(
-                version,
-                expiry,
-                Arrays.copyOfRange(
-                        packed, bodyAt(kind) + (state & KEY_MASK), packed.length - (state >>> UNUSED_SHIFT)));
+                version, expiry, Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + (state >>> VALUE_SHIFT)));
     }
 
     Key key(Object record) {
@@ -268,20 +256,8 @@ final class PackedCells {
                 : WHOLE_OVERHEAD_BYTES + ((Whole) record).key.bytes().length + ((Whole) record).cell.weightBytes();
     }
 
-    /** The first and the last byte of a record, so that the processor has them. */
-    static int touch(Object record) {
-        return record instanceof byte[] packed ? packed[0] + packed[packed.length - 1] : 0;
-    }
-
-    static int uses(Object record) {
-        return (state(record) >>> USES_SHIFT) & USES_MASK;
-    }
-
-    /** Returns whether a record is a value of this cache that has been used, and is not newer than a timestamp. */
-    boolean isUsed(Object record, String cache, long upToTimestamp) {
-        if (uses(record) == 0) {
-            return false;
-        }
+    /** Returns whether a record is a value of this cache that is not newer than a timestamp. */
+    boolean isValue(Object record, String cache, long upToTimestamp) {
         if (record instanceof byte[] packed) {
             return kind(state(packed)) != TOMBSTONE
                     && Long.compareUnsigned((long) LONG.get(packed, 0), upToTimestamp) <= 0
@@ -293,44 +269,11 @@ final class PackedCells {
                 && whole.key.cache().equals(cache);
     }
 
-    static void setUses(Object record, int uses) {
-        setState(record, (state(record) & ~(USES_MASK << USES_SHIFT)) | (uses << USES_SHIFT));
-    }
-
-    /** More than three uses are not counted. */
-    static void use(Object record) {
-        if (uses(record) < USES_MASK) {
-            setState(record, state(record) + (1 << USES_SHIFT));
-        }
-    }
-
-    /** Only when it has been used. */
-    static void forgetUse(Object record) {
-        setState(record, state(record) - (1 << USES_SHIFT));
-    }
-
-    static boolean isInMain(Object record) {
-        return (state(record) & IN_MAIN) != 0;
-    }
-
-    /** As one that has not been used yet. */
-    static void enterMain(Object record) {
-        setState(record, (state(record) & ~(USES_MASK << USES_SHIFT)) | IN_MAIN);
-    }
-
     private static int kind(int state) {
         return (state >>> KIND_SHIFT) & KIND_MASK;
     }
 
-    private static int state(Object record) {
-        return record instanceof byte[] packed ? (int) INT.get(packed, STATE_AT) : ((Whole) record).state;
-    }
-
-    private static void setState(Object record, int state) {
-        if (record instanceof byte[] packed) {
-            INT.set(packed, STATE_AT, state);
-        } else {
-            ((Whole) record).state = state;
-        }
+    private static int state(byte[] packed) {
+        return (int) INT.get(packed, STATE_AT);
     }
 }

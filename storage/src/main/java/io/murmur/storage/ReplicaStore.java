@@ -46,6 +46,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final Clears clears = new Clears();
     private final Purge purge = new Purge(clears);
     private final PurgeCycle purges;
+    private final IdleFlush idleFlush;
     private final BackgroundJobs jobs = new BackgroundJobs();
     private final CompactionSchedule compactions;
     private final long greatestTimestamp;
@@ -58,6 +59,7 @@ public final class ReplicaStore implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         this.threads = threads;
+        this.idleFlush = new IdleFlush(shards, threads, counters);
         Manifest manifest = new Manifest(disk, fatal);
         this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.tellsOfLedger());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
@@ -245,7 +247,10 @@ public final class ReplicaStore implements AutoCloseable {
     private void giveBack(LogBatch batch) {
         boolean syncLater = !batch.needsSync && batch.fault == null;
         ShardStore shard = shards.get(batch.shard);
-        threads.toShard(batch.shard, () -> shard.done(batch));
+        threads.toShard(batch.shard, () -> {
+            shard.done(batch);
+            idleFlush.written(shard);
+        });
         if (syncLater) {
             threads.toShard(0, this::syncAfterInterval);
         }

@@ -3,7 +3,6 @@ package io.murmur.storage;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
-import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,17 +18,15 @@ final class RowCache {
     /** Of all bytes, as the paper has it. */
     private static final double SMALL_SHARE = 0.1;
 
-    /** Bytes of a record in the index and a queue, about. */
-    private static final int OVERHEAD_BYTES = 16;
-
     /** At most so many go another round when there has to be room: when all have been used that must not take longer than 0.2 ms. */
     private static final int MAX_ROUNDS = 1000;
 
     private final long maxBytes;
     private final PackedCells records;
     private final RowCacheIndex index;
-    private final Queue small = new Queue();
-    private final Queue main = new Queue();
+    private final Rows rows;
+    private final Rows.Queue small;
+    private final Rows.Queue main;
     private Ghosts ghosts = new Ghosts(1 << 10);
 
     /** What was touched: else the compiler would see that it is not needed. */
@@ -37,54 +34,12 @@ final class RowCache {
 
     /** @param maxBytes of memory for all that is held, about; a cell that would take more than a tenth of it is not held */
     RowCache(long maxBytes, PackedCells records) {
-        this.maxBytes = maxBytes;
+        this.maxBytes = Math.min(maxBytes, Slabs.MAX_BYTES);
         this.records = records;
-        this.index = new RowCacheIndex(records);
-    }
-
-    /** Records in the order in which they came, those included whose key has another record by now. */
-    private static final class Queue {
-
-        private static final int CHUNK = 4096;
-
-        /** In chunks: one array would be copied when it grows, with millions of records in one turn. */
-        private final ArrayDeque<@Nullable Object[]> chunks = new ArrayDeque<>();
-
-        private int first;
-        private int end = CHUNK;
-        private long bytes;
-
-        void add(Object record) {
-            if (end == CHUNK) {
-                chunks.addLast(new Object[CHUNK]);
-                end = 0;
-            }
-            chunks.getLast()[end++] = record;
-            bytes += weight(record);
-        }
-
-        /** Null when it is empty. */
-        @Nullable
-        Object poll() {
-            if (chunks.isEmpty() || (chunks.size() == 1 && first == end)) {
-                return null;
-            }
-            @Nullable Object[] chunk = chunks.getFirst();
-            Object record = chunk[first];
-            chunk[first++] = null;
-            if (first == CHUNK) {
-                chunks.removeFirst();
-                first = 0;
-            }
-            if (record != null) {
-                bytes -= weight(record);
-            }
-            return record;
-        }
-
-        long bytes() {
-            return bytes;
-        }
+        this.rows = new Rows(records);
+        this.small = rows.new Queue();
+        this.main = rows.new Queue();
+        this.index = new RowCacheIndex(rows);
     }
 
     /** Which keys have left the small queue not long ago: the newest that fits into each place, by 16 bits of its hash. */
@@ -123,71 +78,58 @@ final class RowCache {
         }
     }
 
-    private static long weight(Object record) {
-        return (long) OVERHEAD_BYTES + PackedCells.weightBytes(record);
-    }
-
     /** What is held for a key, which counts as a use. */
     @Nullable
     Cell get(Key key) {
-        Object record = index.find(key);
-        if (record == null) {
+        int row = index.find(key);
+        if (row == Slabs.NONE) {
             return null;
         }
-        PackedCells.use(record);
-        return records.cell(record);
+        rows.use(row);
+        return records.cell(rows.record(row));
     }
 
     /** Holds a cell, or nothing, in place of what was held for its key. */
     void put(Key key, Cell cell) {
-        Object former = index.find(key);
-        if (former == null) {
-            Object record = records.of(key, cell);
-            if (weight(record) <= maxBytes * SMALL_SHARE) {
-                boolean wasHere = ghosts.remove(RowCacheIndex.spread(key.hashCode()));
-                index.add(record, key.hashCode());
-                enter(record, wasHere);
+        int former = index.find(key);
+        int hash = key.hashCode();
+        if (former == Slabs.NONE) {
+            int row = add(key, cell, ghosts.remove(RowCacheIndex.spread(hash)), 0);
+            if (row != Slabs.NONE) {
+                index.add(row, hash);
             }
-            return;
+        } else if (!rows.overwrite(former, key, cell)) {
+            int row = add(key, cell, rows.has(former, Rows.IN_MAIN), Rows.PROMOTED);
+            if (row == Slabs.NONE) {
+                index.remove(former, hash);
+            } else {
+                index.replace(former, row, hash);
+            }
         }
-        if (records.overwrite(former, key, cell)) {
-            return;
-        }
-        Object record = records.of(key, cell);
-        if (weight(record) <= maxBytes * SMALL_SHARE) {
-            index.replace(former, record, key.hashCode());
-            enter(record, PackedCells.isInMain(former));
-        } else {
-            index.remove(former, key.hashCode());
-        }
+        makeRoom();
     }
 
-    private void enter(Object record, boolean inMain) {
-        if (inMain) {
-            PackedCells.enterMain(record);
-            main.add(record);
-        } else {
-            small.add(record);
-        }
+    private int add(Key key, Cell cell, boolean inMain, int flags) {
+        long largest = (long) (maxBytes * SMALL_SHARE);
+        return inMain ? main.add(key, cell, flags | Rows.IN_MAIN, largest) : small.add(key, cell, flags, largest);
+    }
+
+    private void makeRoom() {
         int rounds = 0;
         while (bytes() > maxBytes) {
             boolean fromSmall = small.bytes() > maxBytes * SMALL_SHARE || main.bytes() == 0;
-            Object oldest = fromSmall ? small.poll() : main.poll();
-            if (oldest == null) {
-                return;
-            }
-            int hash = records.hash(oldest);
-            if (PackedCells.uses(oldest) > 0 && rounds < MAX_ROUNDS && index.has(oldest, hash)) {
+            Rows.Queue queue = fromSmall ? small : main;
+            int oldest = queue.first();
+            int hash = rows.hash(oldest);
+            if (rows.uses(oldest) > 0 && rounds < MAX_ROUNDS && index.has(oldest, hash)) {
                 rounds++;
-                if (fromSmall) {
-                    PackedCells.enterMain(oldest);
-                } else {
-                    PackedCells.forgetUse(oldest);
-                }
-                main.add(oldest);
+                int again = main.addCopy(oldest, Rows.IN_MAIN);
+                rows.setUses(again, fromSmall ? 0 : rows.uses(oldest) - 1, true);
+                index.replace(oldest, again, hash);
             } else if (index.remove(oldest, hash) && fromSmall) {
                 remember(hash);
             }
+            queue.removeFirst();
         }
     }
 
@@ -204,18 +146,35 @@ final class RowCache {
      * @param from where the part begins: 0 at first, then what the call before returned
      * @return where the next part begins, 0 when there is none
      */
-    long findUsed(long from, String cache, long upToTimestamp, List<Uses.Used> found) {
-        return index.showSegment(from, record -> {
-            if (records.isUsed(record, cache, upToTimestamp)) {
-                found.add(new Uses.Used(records.key(record), PackedCells.uses(record)));
+    long findUsed(long from, String cache, long upToTimestamp, Clears clears, List<Uses.Used> found) {
+        return index.showSegment(from, row -> {
+            if (rows.uses(row) > 0 && records.isValue(rows.record(row), cache, upToTimestamp)) {
+                Key key = records.key(rows.record(row));
+                Cell cell = records.cell(rows.record(row));
+                if (Cell.isGhost(cell) || clears.hides(key, cell)) {
+                    // So that the next search passes it by.
+                    rows.setUses(row, 0, true);
+                } else {
+                    found.add(used(key, row));
+                }
             }
         });
     }
 
-    void setUses(Key key, int uses) {
-        Object record = index.find(key);
-        if (record != null) {
-            PackedCells.setUses(record, uses);
+    /** Returns the uses of a key's cell, and counts none. */
+    Uses.Used uses(Key key) {
+        int row = index.find(key);
+        return row == Slabs.NONE ? Uses.Used.never(key) : used(key, row);
+    }
+
+    private Uses.Used used(Key key, int row) {
+        return new Uses.Used(key, rows.uses(row), rows.has(row, Rows.PROMOTED));
+    }
+
+    void setUses(Uses.Used used) {
+        int row = index.find(used.key());
+        if (row != Slabs.NONE) {
+            rows.setUses(row, used.uses(), used.isPromoted());
         }
     }
 
@@ -228,10 +187,7 @@ final class RowCache {
             touched += index.touch(key);
         }
         for (Key key : keys) {
-            Object record = index.find(key);
-            if (record != null) {
-                touched += PackedCells.touch(record);
-            }
+            touched += index.find(key);
         }
     }
 

@@ -2,8 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.kernel.data.Key;
 import java.util.Arrays;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntConsumer;
 
 /**
  * Index of records by their keys: extendible hashing (Fagin, Nievergelt, Pippenger, Strong 1979), so that no growth ever takes more than the
@@ -21,13 +20,21 @@ final class RowCacheIndex {
     private static final long ONES = 0x0101010101010101L;
     private static final long TOPS = 0x8080808080808080L;
 
-    private final PackedCells records;
+    private final Keys records;
     private Segment[] directory = {new Segment(0)};
     private int depth;
     private int size;
 
-    /** @param records reads the keys of records */
-    RowCacheIndex(PackedCells records) {
+    /** Keys of the records, which are known by their addresses. */
+    interface Keys {
+
+        boolean isOf(int record, Key key);
+
+        /** Returns the {@link Key#hashCode} of a record's key. */
+        int hash(int record);
+    }
+
+    RowCacheIndex(Keys records) {
         this.records = records;
     }
 
@@ -38,7 +45,7 @@ final class RowCacheIndex {
         /** A byte for each place, 0 for an empty one. */
         final long[] tags = new long[BUCKETS];
 
-        final @Nullable Object[] places = new Object[BUCKETS * IN_BUCKET];
+        final int[] places = new int[BUCKETS * IN_BUCKET];
         int size;
 
         Segment(int depth) {
@@ -46,8 +53,7 @@ final class RowCacheIndex {
         }
 
         /** A place in a bucket that holds this very record; -1 when none does. */
-        @SuppressWarnings("ReferenceEquality")
-        int placeOf(Object record, int bucket) {
+        int placeOf(int record, int bucket) {
             for (int place = bucket * IN_BUCKET; place < (bucket + 1) * IN_BUCKET; place++) {
                 if (places[place] == record) {
                     return place;
@@ -56,7 +62,7 @@ final class RowCacheIndex {
             return -1;
         }
 
-        void set(int place, int tag, @Nullable Object record) {
+        void set(int place, int tag, int record) {
             int bucket = place / IN_BUCKET;
             int shift = place % IN_BUCKET * Byte.SIZE;
             tags[bucket] = (tags[bucket] & ~(0xFFL << shift)) | ((long) tag << shift);
@@ -79,23 +85,23 @@ final class RowCacheIndex {
         return depth;
     }
 
-    @Nullable
-    Object find(Key key) {
+    /** Returns the record of a key, or {@link Slabs#NONE}. */
+    int find(Key key) {
         long spread = spread(key.hashCode());
         Segment segment = segment(spread);
         int bucket = bucket(spread);
-        Object found = find(segment, bucket, tag(spread), key);
-        return found != null ? found : find(segment, otherBucket(spread), tag(spread), key);
+        int found = find(segment, bucket, tag(spread), key);
+        return found != Slabs.NONE ? found : find(segment, otherBucket(spread), tag(spread), key);
     }
 
-    private @Nullable Object find(Segment segment, int bucket, int tag, Key key) {
+    private int find(Segment segment, int bucket, int tag, Key key) {
         for (long equal = zeros(segment.tags[bucket] ^ tag * ONES); equal != 0; equal &= equal - 1) {
-            Object record = segment.places[bucket * IN_BUCKET + (Long.numberOfTrailingZeros(equal) >>> 3)];
-            if (record != null && records.isOf(record, key)) {
+            int record = segment.places[bucket * IN_BUCKET + (Long.numberOfTrailingZeros(equal) >>> 3)];
+            if (record != Slabs.NONE && records.isOf(record, key)) {
                 return record;
             }
         }
-        return null;
+        return Slabs.NONE;
     }
 
     /** Something that depends on where a key's tags are, so that the processor has them. */
@@ -109,7 +115,7 @@ final class RowCacheIndex {
      * Adds a record of a key that has none. Whose buckets are full and whose segment is not takes the place of another: their hashes are
      * alike, which somebody may have seen to.
      */
-    void add(Object record, int hash) {
+    void add(int record, int hash) {
         long spread = spread(hash);
         Segment segment = segment(spread);
         int place = emptyPlace(segment, spread);
@@ -152,8 +158,8 @@ final class RowCacheIndex {
         Segment zeros = new Segment(segment.depth + 1);
         Segment ones = new Segment(segment.depth + 1);
         for (int place = 0; place < segment.places.length; place++) {
-            Object record = segment.places[place];
-            if (record != null) {
+            int record = segment.places[place];
+            if (record != Slabs.NONE) {
                 long its = spread(records.hash(record));
                 Segment half = (its << segment.depth) < 0 ? ones : zeros;
                 // In the same place of its half, where there is room for sure.
@@ -168,21 +174,21 @@ final class RowCacheIndex {
     }
 
     /** Puts another record of the same key in the place of one that is in here. */
-    void replace(Object former, Object record, int hash) {
+    void replace(int former, int record, int hash) {
         long spread = spread(hash);
         Segment segment = segment(spread);
         segment.places[place(segment, former, spread)] = record;
     }
 
     /** False when it is not in here: another has taken its place. */
-    boolean remove(Object record, int hash) {
+    boolean remove(int record, int hash) {
         long spread = spread(hash);
         Segment segment = segment(spread);
         int place = place(segment, record, spread);
         if (place < 0) {
             return false;
         }
-        segment.set(place, 0, null);
+        segment.set(place, 0, Slabs.NONE);
         segment.size--;
         size--;
         return true;
@@ -194,10 +200,10 @@ final class RowCacheIndex {
      * @param spread the first spread hash that is asked for, unsigned
      * @return the first one of the next segment; 0 when there is none
      */
-    long showSegment(long spread, Consumer<Object> viewer) {
+    long showSegment(long spread, IntConsumer viewer) {
         Segment segment = segment(spread);
-        for (Object record : segment.places) {
-            if (record != null) {
+        for (int record : segment.places) {
+            if (record != Slabs.NONE) {
                 viewer.accept(record);
             }
         }
@@ -205,12 +211,12 @@ final class RowCacheIndex {
         return segment.depth == 0 ? 0 : ((spread >>> shift) + 1) << shift;
     }
 
-    boolean has(Object record, int hash) {
+    boolean has(int record, int hash) {
         long spread = spread(hash);
         return place(segment(spread), record, spread) >= 0;
     }
 
-    private static int place(Segment segment, Object record, long spread) {
+    private static int place(Segment segment, int record, long spread) {
         int place = segment.placeOf(record, bucket(spread));
         return place >= 0 ? place : segment.placeOf(record, otherBucket(spread));
     }

@@ -13,8 +13,10 @@ final class RowCacheUses implements Uses {
     private static final int PARTS = 8;
 
     private final WholeCells cells;
+    private final Clears clears;
 
-    RowCacheUses(WholeCells cells) {
+    RowCacheUses(WholeCells cells, Clears clears) {
+        this.clears = clears;
         this.cells = cells;
     }
 
@@ -27,7 +29,7 @@ final class RowCacheUses implements Uses {
             long from, String cache, long upToTimestamp, int most, List<Used> found, Consumer<List<Used>> then) {
         long next = from;
         for (int part = 0; part < PARTS; part++) {
-            next = cells.rowCache().findUsed(next, cache, upToTimestamp, found);
+            next = cells.rowCache().findUsed(next, cache, upToTimestamp, clears, found);
             if (next == 0 || found.size() >= most) {
                 then.accept(found);
                 return;
@@ -38,7 +40,12 @@ final class RowCacheUses implements Uses {
     }
 
     @Override
-    public void set(Key key, int uses) {
-        cells.rowCache().setUses(key, uses);
+    public Used of(Key key) {
+        return cells.rowCache().uses(key);
+    }
+
+    @Override
+    public void set(Used used) {
+        cells.rowCache().setUses(used);
     }
 }

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One shard's reads and writes. On the shard's thread alone, but for what it hands to the log and to the background, and takes back.
  *
  * <p>A write goes to the log first and is applied, hence seen, when its batch is back; a read of its key waits for that. A read looks into the row cache, then the memory
- * tables, then, in the background, those tables that may know more. What keeps that short: versions grow with time, so a cell in memory
- * is nearly always newer than the greatest version of every table, and no table need be asked; and Bloom filters answer for keys a table
- * has never seen. A cell in the row cache is always the merge of all there is; slots that are damaged have none.
+ * tables, then, in the background, those tables that may know more ({@link WholeCells}).
  *
  * <p>Dead cells past their slot's purge boundary are here until a compaction drops them, but nobody sees them (invariant 5). That is judged by the
  * write of all there is for a key, never by what one table holds, which may be older.
@@ -178,7 +176,7 @@ final class ShardStore implements Storage {
 
     @Override
     public Uses uses() {
-        return new RowCacheUses(cells);
+        return new RowCacheUses(cells, clears);
     }
 
     /**
@@ -339,6 +337,9 @@ final class ShardStore implements Storage {
         }
         if (WholeCells.noneReaches(suspects, WholeCells.leastTimestamp(merged))) {
             cells.makeHot(key, merged);
+            if (whole != null && clears.hides(key, whole)) {
+                cells.rowCache().setUses(Uses.Used.never(key));
+            }
             write.then().accept(held(key, merged));
         } else {
             cells.lookUp(key, merged, outcome -> write.then().accept(visibility.held(key, merged, outcome)));

@@ -26,11 +26,14 @@ final class Visibility {
 
     /**
      * What is read of a key that is not held. Where its cache has been cleared, that is what everybody is to take for newer than any cell from
-     * before: until all owners know of the clear, which a purge boundary says.
+     * before: until all owners know of the clear, which a purge boundary says. Of an eviction it does not say that: its version may have been behind the
+     * boundary from the start.
      */
     ReadOutcome.Found nothing(Key key) {
         ReadOutcome.Found cleared = clears.of(key);
-        return cleared.cell() == null || PurgeBoundaries.isPast(cleared.cell(), purgeBoundaries.of(key.slot()))
+        return cleared.cell() == null
+                        || (!cleared.cell().version().isOfNobody()
+                                && PurgeBoundaries.isPast(cleared.cell(), purgeBoundaries.of(key.slot())))
                 ? ReadOutcome.Found.NOTHING
                 : cleared;
     }

@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.kernel.Storage.ReadOutcome;
 import io.murmur.kernel.Storage.StorageFault;
+import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import java.io.IOException;
@@ -85,6 +86,12 @@ final class WholeCells {
         }
     }
 
+    /** Makes a cell hot that is wanted after it has left the row cache. */
+    private void bringBack(Key key, Cell whole) {
+        makeHot(key, whole);
+        hot.setUses(new Uses.Used(key, 0, true));
+    }
+
     RowCache rowCache() {
         return hot;
     }
@@ -102,7 +109,7 @@ final class WholeCells {
                 then.accept(ReadOutcome.Found.NOTHING);
             } else {
                 counters.memtableHits.increment();
-                makeHot(key, inMemory);
+                bringBack(key, inMemory);
                 then.accept(new ReadOutcome.Found(inMemory));
             }
         } else if (lookUps >= MAX_LOOK_UPS) {
@@ -154,7 +161,7 @@ final class WholeCells {
                 } else if (merged == null) {
                     then.accept(ReadOutcome.Found.NOTHING);
                 } else {
-                    makeHot(key, merged);
+                    bringBack(key, merged);
                     then.accept(new ReadOutcome.Found(merged));
                 }
             });

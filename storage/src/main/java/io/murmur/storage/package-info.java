@@ -14,7 +14,8 @@
  *   <li>{@link io.murmur.storage.Memtable}: what was written since the last flush; {@link io.murmur.storage.Memtables}: the active one
  *       and the frozen ones; {@link io.murmur.storage.Flush}: from a memtable to a table.
  *   <li>{@link io.murmur.storage.RowCache}: the cells that are answered from memory; {@link io.murmur.storage.RowCacheIndex} finds them; {@link
- *       io.murmur.storage.RowCacheUses}: which of them are used.
+ *       io.murmur.storage.RowCacheUses}: which of them are used; {@link io.murmur.storage.Rows} and {@link io.murmur.storage.Slabs}: their bytes, outside the heap;
+ *       {@link io.murmur.storage.IdleFlush}: that they are not in a memtable as well for long.
  *   <li>{@link io.murmur.storage.PackedCells}: cells in memory, in few bytes; {@link io.murmur.storage.SortedRecords}: those of a slot in
  *       order.
  *   <li>{@link io.murmur.storage.SsTable}, {@link io.murmur.storage.SsTableMetadata}, {@link io.murmur.storage.SsTableWriter}, {@link

@@ -168,7 +168,9 @@ class ClearTest {
         bench.write(MARK, ClearMark.evicting(version(11).timestamp()));
 
         for (int life = 0; life < 2; life++) {
-            assertThat(read(CLEARED)).isNull();
+            assertThat(read(CLEARED))
+                    .as("newer than what an owner holds that has missed the mark")
+                    .isEqualTo(new Cell.Tombstone(new Version(version(11).timestamp(), NodeId.GREATEST)));
             assertThat(read(BESIDE)).isEqualTo(live(12));
             bench.powerCut();
         }

@@ -7,7 +7,6 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.NodeId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -39,31 +38,22 @@ class PackedCellsTest {
     }
 
     @Test
-    void writtenOverItIsTheOtherCellAndHasItsUsesUnlessItIsTheSameValueAnew() {
+    void writtenOverItIsTheOtherCell() {
         int written = 0;
         for (Key key : keys()) {
             for (Cell cell : cells()) {
                 for (Cell other : cells()) {
                     Object record = records.of(key, cell);
-                    PackedCells.use(record);
-                    PackedCells.use(record);
                     int weight = PackedCells.weightBytes(record);
                     boolean isOther = records.overwrite(record, key, other);
                     written += isOther ? 1 : 0;
                     assertThat(records.cell(record)).isEqualTo(isOther ? other : cell);
                     assertThat(records.key(record)).isEqualTo(key);
-                    assertThat(PackedCells.uses(record)).isEqualTo(isOther && isSameValue(cell, other) ? 0 : 2);
                     assertThat(PackedCells.weightBytes(record)).isEqualTo(weight);
                 }
             }
         }
         assertThat(written).isPositive();
-    }
-
-    private static boolean isSameValue(Cell one, Cell other) {
-        return one instanceof Cell.Live live
-                && other instanceof Cell.Live another
-                && Arrays.equals(live.value(), another.value());
     }
 
     /** All of one slot. */

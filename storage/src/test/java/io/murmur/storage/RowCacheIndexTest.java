@@ -10,30 +10,32 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RowCacheIndexTest {
 
-    private final PackedCells records = new PackedCells();
-    private final RowCacheIndex index = new RowCacheIndex(records);
+    private final Rows rows = new Rows(new PackedCells());
+    private final Rows.Queue queue = rows.new Queue();
+    private final RowCacheIndex index = new RowCacheIndex(rows);
 
     @Test
     void itFindsWhatWasAddedAndNotWhatWasRemoved() {
         Random random = new Random(1);
-        Map<Key, Object> held = new HashMap<>();
+        Map<Key, Integer> held = new HashMap<>();
         for (int step = 0; step < 200_000; step++) {
             Key key = Key.of("default", "key" + random.nextInt(20_000));
-            Object record = held.get(key);
-            assertThat(index.find(key)).isSameAs(record);
-            if (record == null) {
+            int record = held.getOrDefault(key, Slabs.NONE);
+            assertThat(index.find(key)).isEqualTo(record);
+            if (record == Slabs.NONE) {
                 held.put(key, add(key));
             } else if (random.nextBoolean()) {
                 assertThat(index.remove(record, key.hashCode())).isTrue();
                 assertThat(index.remove(record, key.hashCode())).isFalse();
                 held.remove(key);
             } else {
-                Object other = record(key);
+                int other = record(key);
                 index.replace(record, other, key.hashCode());
                 assertThat(index.has(record, key.hashCode())).isFalse();
                 held.put(key, other);
@@ -64,14 +66,14 @@ class RowCacheIndexTest {
         assertThat(index.depth()).isZero();
     }
 
-    private Object add(Key key) {
-        Object record = record(key);
+    private int add(Key key) {
+        int record = record(key);
         index.add(record, key.hashCode());
         return record;
     }
 
-    private Object record(Key key) {
-        return records.of(key, new Cell.Tombstone(new Version(1, new NodeId(1, 1))));
+    private int record(Key key) {
+        return queue.add(key, new Cell.Tombstone(new Version(1, new NodeId(1, 1))), 0, Long.MAX_VALUE);
     }
 
     /** A thousand keys of one hash, as "Aa" and "BB" have. */

@@ -87,7 +87,7 @@ class RowCacheTest {
         long held = 0;
         for (int i = 0; i < 5_000; i++) {
             Cell cell = hot.get(number(i));
-            held += cell == null ? 0 : PackedCells.weightBytes(new PackedCells().of(number(i), cell));
+            held += cell == null ? 0 : number(i).bytes().length + ((Cell.Live) cell).value().length;
         }
         assertThat(hot.bytes()).isGreaterThanOrEqualTo(held);
     }

@@ -6,9 +6,11 @@ import io.murmur.kernel.Durability;
 import io.murmur.kernel.Storage;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.kernel.ring.Slots;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -32,11 +34,9 @@ class RowCacheUsesTest {
     RowCacheUsesTest() throws IOException {}
 
     private void write(String key, long timestamp, String value) {
-        bench.<Storage.WriteOutcome>answerOf((storage, then) -> storage.write(
+        store(
                 Key.of("cache", key),
-                new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, value.getBytes(StandardCharsets.UTF_8)),
-                Durability.INTERVAL,
-                then));
+                new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, value.getBytes(StandardCharsets.UTF_8)));
     }
 
     private void read(String key) {
@@ -54,7 +54,7 @@ class RowCacheUsesTest {
         read("read");
         read("read");
 
-        assertThat(used(LATEST)).containsExactly(new Uses.Used(Key.of("cache", "read"), 2));
+        assertThat(used(LATEST)).containsExactly(new Uses.Used(Key.of("cache", "read"), 2, false));
         assertThat(used(10)).hasSize(1);
         assertThat(used(9)).isEmpty();
     }
@@ -78,5 +78,42 @@ class RowCacheUsesTest {
         read("key-" + (MANY - 1));
 
         assertThat(used(LATEST)).extracting(one -> one.key().toString()).hasSize(2);
+    }
+
+    private boolean isOnProbation(String key) {
+        return bench.<Uses.Used>answerOf(
+                        (storage, then) -> then.accept(storage.uses().of(Key.of("cache", key))))
+                .isOnProbation();
+    }
+
+    private void store(Key key, Cell cell) {
+        bench.<Storage.WriteOutcome>answerOf((storage, then) -> storage.write(key, cell, Durability.INTERVAL, then));
+    }
+
+    @Test
+    void aValueIsOnProbationUntilItIsReadAndAskingIsNoRead() {
+        write("key", 10, "value");
+        assertThat(isOnProbation("key")).isTrue();
+        assertThat(isOnProbation("key")).isTrue();
+
+        read("key");
+        write("key", 20, "value");
+
+        assertThat(isOnProbation("key")).isFalse();
+    }
+
+    @Test
+    void aValueThatComesBackToItsGhostIsPromotedAndIsNewOnceAMarkHasTakenTheGhost() {
+        for (String key : List.of("soon", "late")) {
+            write(key, 10, "value".repeat(20));
+            store(Key.of("cache", key), new Cell.Live(new Version(20, NODE), -1, new byte[0]));
+        }
+
+        write("soon", 40, "value".repeat(20));
+        store(ClearMark.key("cache", 0, Slots.COUNT - 1), ClearMark.evicting(30));
+        write("late", 40, "value".repeat(20));
+
+        assertThat(isOnProbation("soon")).isFalse();
+        assertThat(isOnProbation("late")).isTrue();
     }
 }

@@ -93,4 +93,17 @@ public sealed interface Cell {
     static @Nullable Live visible(@Nullable Cell cell, long wallMillis) {
         return cell instanceof Live live && wallMillis < live.expiresAtMillis ? live : null;
     }
+
+    /**
+     * Returns the expiry time of a ghost: of the empty value that stands for one which was evicted by itself. It is the time at which that was written, negated. So to readers a
+     * ghost has expired long ago, and followers can tell when its key last changed.
+     */
+    static long ghostExpiry(Version evicted) {
+        return -evicted.wallMillis();
+    }
+
+    /** Returns whether a cell is a {@linkplain #ghostExpiry ghost}. */
+    static boolean isGhost(@Nullable Cell cell) {
+        return cell instanceof Live live && live.expiresAtMillis < 0 && live.value.length == 0;
+    }
 }

@@ -44,7 +44,7 @@ public final class ClearMark {
 
     /** Returns whether a cell of this key and version is a mark that evicts. */
     public static boolean isEviction(Key key, Version version) {
-        return isKey(key) && version.node().equals(NodeId.GREATEST);
+        return isKey(key) && version.isOfNobody();
     }
 
     /** Returns whether a mark is held under this key, and no client's value. */

@@ -34,6 +34,11 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
         return byTimestamp != 0 ? byTimestamp : node.compareTo(other.node);
     }
 
+    /** Returns whether no node has chosen it: it is a bound, as that of an eviction. */
+    public boolean isOfNobody() {
+        return node.equals(NodeId.GREATEST);
+    }
+
     public boolean isAfter(Version other) {
         return compareTo(other) > 0;
     }

@@ -30,7 +30,8 @@ public sealed interface Failure {
             "stale-ring",
             "storage-failed",
             "bad-request",
-            "forbidden");
+            "forbidden",
+            "cache-full");
 
     /** The stable name: {@code unavailable}, {@code timeout}, ... */
     default String name() {
@@ -57,6 +58,9 @@ public sealed interface Failure {
         }
         if (this instanceof Forbidden) {
             return "forbidden";
+        }
+        if (this instanceof CacheFull) {
+            return "cache-full";
         }
         throw new IllegalStateException("unexpected: " + this);
     }
@@ -147,6 +151,19 @@ public sealed interface Failure {
         @Override
         public String message() {
             return "forbidden: " + detail;
+        }
+    }
+
+    /** The cache is past its budget, and may not evict enough. */
+    record CacheFull(String cache) implements Failure {
+        @Override
+        public Effect effect() {
+            return Effect.NONE;
+        }
+
+        @Override
+        public String message() {
+            return "cache '" + cache + "' is full; delete keys, raise max-bytes or max-entries, or set eviction=lfu";
         }
     }
 }

@@ -78,9 +78,9 @@ public sealed interface SyncReply extends Message.Reply {
                     entry.cell() instanceof Cell.Live live ? live.expiresAtMillis() : 0);
         }
 
-        /** Returns whether it was written, or has expired, at this moment or later, as of now. */
+        /** Returns whether it was written, or has expired, at this moment or later, as of now. A {@linkplain Cell#ghostExpiry ghost} counts as the value that it stands for. */
         public boolean isChangedSince(long sinceMillis, long nowMillis) {
-            return version.wallMillis() >= sinceMillis
+            return (liveUntilMillis < 0 ? -liveUntilMillis : version.wallMillis()) >= sinceMillis
                     || (liveUntilMillis >= sinceMillis && liveUntilMillis <= nowMillis);
         }
     }

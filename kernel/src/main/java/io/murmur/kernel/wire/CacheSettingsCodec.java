@@ -18,8 +18,8 @@ final class CacheSettingsCodec {
     /** The code of each is its place here: append, never reorder. */
     private static final List<Durability> DURABILITIES = List.of(Durability.FSYNC, Durability.INTERVAL);
 
-    private static final List<CacheBudget.Eviction> EVICTIONS =
-            List.of(CacheBudget.Eviction.NONE, CacheBudget.Eviction.LRU);
+    private static final List<CacheBudget.Eviction> EVICTIONS = List.of(
+            CacheBudget.Eviction.NONE, CacheBudget.Eviction.LRU, CacheBudget.Eviction.LFU, CacheBudget.Eviction.TTL);
 
     /** Added to the code of the eviction when letters of events follow: caches had none at first, and are read still. */
     private static final int WITH_EVENTS = 0x40;

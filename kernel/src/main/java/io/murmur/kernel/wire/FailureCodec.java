@@ -38,6 +38,9 @@ final class FailureCodec {
         } else if (failure instanceof Failure.Forbidden f) {
             out.writeByte(7);
             out.writeProse(f.detail(), FieldCodec.MAX_PROSE_BYTES);
+        } else if (failure instanceof Failure.CacheFull f) {
+            out.writeByte(8);
+            CellCodec.writeCache(out, f.cache());
         } else {
             throw new IllegalStateException("unexpected: " + failure);
         }
@@ -56,6 +59,7 @@ final class FailureCodec {
             case 5 -> new Failure.StorageFailed(in.readText(FieldCodec.MAX_PROSE_BYTES), readEffect(in));
             case 6 -> new Failure.BadRequest(in.readText(FieldCodec.MAX_PROSE_BYTES));
             case 7 -> new Failure.Forbidden(in.readText(FieldCodec.MAX_PROSE_BYTES));
+            case 8 -> new Failure.CacheFull(CellCodec.readCache(in));
             default -> throw new MalformedException("unknown kind of failure: " + kind);
         };
     }

@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
 public final class MessageCodec {
 
     /** The newest protocol version this code speaks: 9 since changes can be followed. */
-    public static final int PROTOCOL = 9;
+    public static final int PROTOCOL = 10;
 
     /** Length and checksum. */
     public static final int HEADER_BYTES = 8;

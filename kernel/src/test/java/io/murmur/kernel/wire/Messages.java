@@ -649,6 +649,7 @@ final class Messages {
                 Combinators.combine(texts(60), effects).as(Failure.StorageFailed::new));
         kinds.put(Failure.BadRequest.class, texts(60).map(Failure.BadRequest::new));
         kinds.put(Failure.Forbidden.class, texts(60).map(Failure.Forbidden::new));
+        kinds.put(Failure.CacheFull.class, keys().map(key -> new Failure.CacheFull(key.cache())));
         return kinds;
     }
 

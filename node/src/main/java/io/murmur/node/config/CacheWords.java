@@ -101,11 +101,6 @@ public final class CacheWords {
         CacheSettings settings() {
             CacheBudget budget = new CacheBudget(
                     maxBytes, maxEntries, eviction == null ? former.budget().eviction() : eviction);
-            boolean hadNone = former.budget().eviction() == CacheBudget.Eviction.NONE;
-            if (eviction == CacheBudget.Eviction.LRU && !budget.isBounded() && !hadNone) {
-                throw new IllegalArgumentException(
-                        "cache '" + former.name() + "' has an eviction and no bound; add max-bytes or max-entries");
-            }
             return new CacheSettings(former.name(), replicas, read, write, durability, timeToLive, budget, events);
         }
     }
@@ -120,9 +115,11 @@ public final class CacheWords {
 
     private static CacheBudget.Eviction eviction(String text) {
         return switch (text) {
+            case "lfu" -> CacheBudget.Eviction.LFU;
+            case "ttl" -> CacheBudget.Eviction.TTL;
             case "lru" -> CacheBudget.Eviction.LRU;
             case "none" -> CacheBudget.Eviction.NONE;
-            default -> throw new IllegalArgumentException("eviction is lru or none, not '" + text + "'");
+            default -> throw new IllegalArgumentException("eviction is lfu, lru, ttl or none, not '" + text + "'");
         };
     }
 

@@ -252,7 +252,7 @@ public final class ConfigurationReader {
                 get(Setting.HINTS, Setting::yesOrNo),
                 hintWindow(),
                 ofHeap(Setting.MEMTABLE_BYTES, 64 << 10, 16L << 30, shares.memtableBytes()),
-                ofHeap(Setting.ROW_CACHE_BYTES, 0, 1L << 40, shares.rowCacheBytes()),
+                rowCacheBytes(shares),
                 bytes(Setting.LOG_SEGMENT_BYTES, 64 << 10, 1 << 30),
                 duration(Setting.SYNC_INTERVAL),
                 get(Setting.FREE_DISK_FLOOR, text -> Setting.share(text, 0.9)),
@@ -360,6 +360,17 @@ public final class ConfigurationReader {
     private long ofHeap(Setting setting, long least, long most, long share) {
         long bytes = size(setting, least, most);
         return !raw(setting).equals(setting.fallback()) ? bytes : Math.max(least, Math.min(bytes, share));
+    }
+
+    private long rowCacheBytes(HeapShares shares) {
+        long bytes = ofHeap(Setting.ROW_CACHE_BYTES, 0, 1L << 40, shares.rowCacheBytes());
+        return get(Setting.ROW_CACHE_BYTES, text -> {
+            if (bytes > shares.maxRowCacheBytes()) {
+                throw new IllegalArgumentException("this JVM has room for " + shares.maxRowCacheBytes()
+                        + " bytes; raise -Xmx in MURMUR_JAVA_OPTIONS");
+            }
+            return bytes;
+        });
     }
 
     private int bytes(Setting setting, long least, int most) {

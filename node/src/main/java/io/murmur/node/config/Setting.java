@@ -59,13 +59,13 @@ public enum Setting {
             "caches",
             "default",
             "the caches, separated by commas: name[:key=value...] with the keys replicas, read, write, durability (fsync"
-                    + " or interval), ttl, max-bytes and max-entries (how much of it each node may hold), eviction (lru or none: past"
-                    + " that the oldest go, or writes are refused) and events (as Redis' notify-keyspace-events), as sessions:ttl=30m:max-bytes=2GiB; 'default' is always there"),
+                    + " or interval), ttl, max-bytes and max-entries (how much of it each node may hold), eviction (lfu, lru, ttl or"
+                    + " none: which values go past that) and events (as Redis' notify-keyspace-events), as sessions:ttl=30m:max-bytes=2GiB; 'default' is always there"),
     MAX_BYTES(
             "max-bytes",
             "0",
-            "how much of all caches together this node may hold, as 8GiB; past that the oldest values go, but for caches with"
-                    + " eviction=none; 0 means no bound"),
+            "how much of all caches together this node may hold, as 8GiB; past that each cache evicts as its"
+                    + " eviction says; 0 means no bound"),
     SECURITY(
             "security",
             "off",
@@ -115,7 +115,8 @@ public enum Setting {
     ROW_CACHE_BYTES(
             "storage.row-cache-bytes",
             "256MiB",
-            "memory for recently used values (the row cache), over all shards; by default at most a sixth of the heap"),
+            "memory for recently used values (the row cache), over all shards, mostly beside the heap; by default at most a sixth of"
+                    + " the heap's limit, and never more than half of it"),
     LOG_SEGMENT_BYTES("storage.log-segment-bytes", "32MiB", "a log segment of this size is followed by a new one"),
     SYNC_INTERVAL("storage.sync-interval", "100ms", "how often the log is synced for caches with durability=interval"),
     FREE_DISK_FLOOR("storage.free-disk-floor", "0.05", "writes are refused while less of the disk is free, 0 to 0.9");

@@ -22,6 +22,11 @@ public record HeapShares(long heapBytes, int shards) {
         return heapBytes / 6;
     }
 
+    /** Returns the most that they may be set to. Long values are on the heap; the others are beside it, where the JVM allows as much, and connections need some of that. */
+    public long maxRowCacheBytes() {
+        return heapBytes / 2;
+    }
+
     /** Returns the most that one memtable of a shard may take. */
     public long memtableBytes() {
         return heapBytes / 3 / MEMORY_TABLES / shards;

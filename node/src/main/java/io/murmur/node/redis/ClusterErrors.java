@@ -48,6 +48,7 @@ public final class ClusterErrors {
             case Failure.StorageFailed ignored -> "IOERR";
             case Failure.BadRequest ignored -> "ERR";
             case Failure.Forbidden ignored -> "NOPERM";
+            case Failure.CacheFull ignored -> "OOM";
         };
     }
 }

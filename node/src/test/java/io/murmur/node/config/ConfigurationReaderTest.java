@@ -152,7 +152,7 @@ class ConfigurationReaderTest {
                 .caches();
 
         assertThat(Objects.requireNonNull(caches.get("small")).budget())
-                .isEqualTo(new CacheBudget(2 << 20, Long.MAX_VALUE, CacheBudget.Eviction.LRU));
+                .isEqualTo(new CacheBudget(2 << 20, Long.MAX_VALUE, CacheBudget.Eviction.LFU));
         assertThat(Objects.requireNonNull(caches.get("few")).budget())
                 .isEqualTo(new CacheBudget(Long.MAX_VALUE, 9, CacheBudget.Eviction.NONE));
         assertThat(Objects.requireNonNull(caches.get("default")).budget()).isEqualTo(CacheBudget.NONE);
@@ -187,8 +187,7 @@ class ConfigurationReaderTest {
             caches                    | a:colour=red  | there are replicas, read, write, durability, ttl
             caches                    | a:ttl=soon    | a duration is a number with
             caches                    | a:ttl=0s      | must be positive
-            caches                    | a:eviction=lru | no bound
-            caches                    | a:max-entries=9:eviction=fifo | lru or none
+            caches                    | a:max-entries=9:eviction=fifo | lfu, lru, ttl or none
             caches                    | a:max-entries=0 | from 1 to
             caches                    | a:max-bytes=0B | leave it out for no bound
             caches                    | a!            | 1 to 64 of a-z

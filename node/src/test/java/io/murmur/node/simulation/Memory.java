@@ -32,7 +32,13 @@ enum Memory {
     ROUNDS_ALONE(LONG.hintWindow, LONG.purgeAfter, 0),
 
     /** Caches have a budget of few values on each node, and evict the others. */
-    BOUNDED(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
+    BOUNDED(BRIEF.hintWindow, BRIEF.purgeAfter, 0, CacheBudget.Eviction.LRU),
+
+    /** The same by S3-FIFO. */
+    BOUNDED_LFU(BRIEF.hintWindow, BRIEF.purgeAfter, 0, CacheBudget.Eviction.LFU),
+
+    /** The same, but that only values with a time to live go. */
+    BOUNDED_TTL(BRIEF.hintWindow, BRIEF.purgeAfter, 0, CacheBudget.Eviction.TTL),
 
     /** Clients keep what they have read until they are told that it has changed. */
     KEPT(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
@@ -43,13 +49,19 @@ enum Memory {
     /** The same, while deletions are soon forgotten. */
     FOLLOWED_BRIEFLY(BRIEF.hintWindow, BRIEF.purgeAfter, 0);
 
-    private static final CacheBudget FEW_VALUES = new CacheBudget(Long.MAX_VALUE, 4, CacheBudget.Eviction.LRU);
+    private static final int FEW_VALUES = 4;
 
     final Duration hintWindow;
     final Duration purgeAfter;
     private final double looseShare;
+    private final CacheBudget.Eviction eviction;
 
     Memory(Duration hintWindow, Duration purgeAfter, double looseShare) {
+        this(hintWindow, purgeAfter, looseShare, CacheBudget.Eviction.NONE);
+    }
+
+    Memory(Duration hintWindow, Duration purgeAfter, double looseShare, CacheBudget.Eviction eviction) {
+        this.eviction = eviction;
         this.hintWindow = hintWindow;
         this.purgeAfter = purgeAfter;
         this.looseShare = looseShare;
@@ -62,7 +74,7 @@ enum Memory {
                 purgeAfter,
                 true,
                 true,
-                this == BOUNDED,
+                eviction,
                 this == KEPT,
                 this == FOLLOWED || this == FOLLOWED_BRIEFLY);
     }
@@ -72,10 +84,11 @@ enum Memory {
     }
 
     /** Returns the caches of a node. */
-    Map<String, CacheSettings> caches() {
-        return this == BOUNDED
+    Map<String, CacheSettings> caches(PlantedBug bug) {
+        CacheBudget budget = bug.inBudget(new CacheBudget(Long.MAX_VALUE, FEW_VALUES, eviction));
+        return eviction != CacheBudget.Eviction.NONE
                 ? ClusterScenario.CACHES.values().stream()
-                        .collect(Collectors.toMap(CacheSettings::name, cache -> cache.within(FEW_VALUES)))
+                        .collect(Collectors.toMap(CacheSettings::name, cache -> cache.within(budget)))
                 : ClusterScenario.CACHES;
     }
 
@@ -100,9 +113,27 @@ enum Memory {
 
     /** The ring changes in every fifth seed. */
     static Seeds.Scenario bounded(PlantedBug bug) {
-        return (seed, transcript) -> seed % 5 == 0
-                ? ChangeScenario.run(seed, BOUNDED.scenario(), MurmurProcess.changing(bug, BOUNDED), transcript)
-                : ClusterScenario.run(seed, BOUNDED.scenario(), MurmurProcess.with(bug, BOUNDED), transcript);
+        return (seed, transcript) -> {
+            Memory memory = evicting(seed);
+            return seed % 5 == 0
+                    ? ChangeScenario.run(seed, memory.scenario(), MurmurProcess.changing(bug, memory), transcript)
+                    : ClusterScenario.run(seed, memory.scenario(), MurmurProcess.with(bug, memory), transcript);
+        };
+    }
+
+    /** The ring changes in every fifth seed. */
+    static Seeds.Scenario atomicBounded(PlantedBug bug) {
+        return (seed, transcript) -> {
+            Memory memory = evicting(seed);
+            return seed % 5 == 0
+                    ? AtomicScenario.run(seed, memory.scenario(), MurmurProcess.changing(bug, memory), transcript)
+                    : AtomicScenario.run(seed, memory.scenario(), MurmurProcess.with(bug, memory), transcript);
+        };
+    }
+
+    /** By sevens, since seeds choose other things by twos to fives. */
+    private static Memory evicting(long seed) {
+        return seed % 7 < 3 ? BOUNDED_LFU : seed % 7 < 5 ? BOUNDED : BOUNDED_TTL;
     }
 
     /** The ring changes in every fifth seed. */

@@ -105,7 +105,7 @@ final class MurmurProcess implements SimulatedProcess {
     private MurmurProcess(NodeEnvironment given, PlantedBug bug, Memory memory, ChangeScenario.@Nullable Plan plan)
             throws IOException {
         this.memory = memory;
-        this.caches = Caches.of(memory.caches());
+        this.caches = Caches.of(memory.caches(bug));
         this.bug = bug;
         this.plan = plan;
         this.environment = bug.inEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);

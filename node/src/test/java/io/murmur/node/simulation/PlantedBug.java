@@ -1,5 +1,6 @@
 package io.murmur.node.simulation;
 
+import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CellObserver;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Durability;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -442,7 +444,7 @@ enum PlantedBug {
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
                     storage.write(key, cell, durability, outcome -> {
                         boolean isTooLate = outcome instanceof WriteOutcome.Held held
-                                && held.cell().version().node().equals(NodeId.GREATEST);
+                                && held.cell().version().isOfNobody();
                         if (isTooLate && cell instanceof Cell.Live live) {
                             Version young = new Version(
                                     ((WriteOutcome.Held) outcome)
@@ -601,22 +603,25 @@ enum PlantedBug {
     EVICT_WITHOUT_A_TRACE(Scenario.BOUNDED) {
         @Override
         Storage inStorage(Storage storage) {
-            return new AlteredStorage(storage) {
-                @Override
-                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
-                    storage.write(key, cell, durability, then);
-                }
+            return withoutTraces(
+                    storage,
+                    cell -> cell instanceof Cell.Tombstone && cell.version().isOfNobody());
+        }
+    },
 
-                @Override
-                public void read(Key key, Consumer<ReadOutcome> then) {
-                    storage.read(key, outcome -> {
-                        boolean isEvicted = outcome instanceof ReadOutcome.Found found
-                                && found.cell() instanceof Cell.Tombstone gone
-                                && gone.version().node().equals(NodeId.GREATEST);
-                        then.accept(isEvicted ? ReadOutcome.Found.NOTHING : outcome);
-                    });
-                }
-            };
+    /** An owner that holds the ghost of a value says that it holds nothing. */
+    EVICT_WITHOUT_A_GHOST(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        Storage inStorage(Storage storage) {
+            return withoutTraces(storage, Cell::isGhost);
+        }
+    },
+
+    /** A cache that evicts only values with a time to live evicts others as well. */
+    EVICT_WHAT_IS_TO_STAY(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        CacheBudget inBudget(CacheBudget budget) {
+            return new CacheBudget(budget.maxBytes(), budget.maxEntries(), CacheBudget.Eviction.LFU);
         }
     },
 
@@ -642,8 +647,13 @@ enum PlantedBug {
                         }
 
                         @Override
-                        public void set(Key key, int uses) {
-                            storage.uses().set(key, uses);
+                        public Used of(Key key) {
+                            return storage.uses().of(key);
+                        }
+
+                        @Override
+                        public void set(Used used) {
+                            storage.uses().set(used);
                         }
                     };
                 }
@@ -772,6 +782,8 @@ enum PlantedBug {
         HEALING,
         /** {@link io.murmur.simulation.AtomicScenario}. */
         ATOMIC,
+        /** The same, with caches that evict. */
+        ATOMIC_BOUNDED,
         /** The same while rings change. */
         ATOMIC_CHANGES,
         /** {@link io.murmur.simulation.CutsScenario}. */
@@ -794,6 +806,7 @@ enum PlantedBug {
                 case ATOMIC_CHANGES -> Memory.atomicChanges(bug);
                 case CUTS -> Memory.cuts(bug);
                 case BOUNDED -> Memory.bounded(bug);
+                case ATOMIC_BOUNDED -> Memory.atomicBounded(bug);
                 case KEPT -> Memory.kept(bug);
                 case FOLLOWED -> Memory.followed(bug);
                 case IDENTITY -> (seed, transcript) -> IdentityScenario.run(seed, bug, transcript);
@@ -914,6 +927,33 @@ enum PlantedBug {
     /** What the shard is to take for its storage. */
     Storage inStorage(Storage storage) {
         return storage;
+    }
+
+    /** Returns a storage in which some cells are read as nothing. */
+    private static Storage withoutTraces(Storage storage, Predicate<Cell> isTrace) {
+        return new AlteredStorage(storage) {
+            @Override
+            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+                storage.write(key, cell, durability, then);
+            }
+
+            @Override
+            public void read(Key key, Consumer<ReadOutcome> then) {
+                storage.read(
+                        key,
+                        outcome -> then.accept(
+                                outcome instanceof ReadOutcome.Found found
+                                                && found.cell() != null
+                                                && isTrace.test(found.cell())
+                                        ? ReadOutcome.Found.NOTHING
+                                        : outcome));
+            }
+        };
+    }
+
+    /** What the node is to take for the budget of its caches. */
+    CacheBudget inBudget(CacheBudget budget) {
+        return budget;
     }
 
     /** At which level keys are listed. */

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "fifth seed, and with --changes in all.",
             "With --cuts one node is cut off again and again, and every node must serve a second after each cut.",
             "With --identity there are two clusters of one name, and a copy of a node's data folder.",
-            "With --bounded caches have a budget of few values, and evict the others.",
+            "With --bounded caches have a budget of few values, and evict the others; also together with --atomic.",
             "With --kept clients keep what they have read until they are told that it has changed.",
             "With --followed clients follow all changes, and must miss none.",
             "With --changes the ring changes as well: nodes join, leave, move, are lost, removed and replaced.",
@@ -95,7 +95,7 @@ final class SimulationCommand implements Callable<Integer> {
             return new Seeds(command, PlantedBug.Scenario.IDENTITY.with(bug), System.out);
         }
         if (bounded) {
-            return new Seeds(command, Memory.bounded(bug), System.out);
+            return new Seeds(command, atomic ? Memory.atomicBounded(bug) : Memory.bounded(bug), System.out);
         }
         if (kept) {
             return new Seeds(command, Memory.kept(bug), System.out);

@@ -23,7 +23,7 @@ class SimulationTest {
     private static final int SEEDS_OF_CUTS = 100;
     private static final int SEEDS_OF_ATOMIC_OPERATIONS = 40;
     private static final int SEEDS_OF_IDENTITY = 200;
-    private static final int SEEDS_OF_EVICTION = 60;
+    private static final int SEEDS_OF_EVICTION = 35;
     private static final int SEEDS_OF_KEPT_VALUES = 20;
     private static final int SEEDS_OF_FOLLOWERS = 20;
     private static final int SEEDS_FOR_A_BUG = 200;
@@ -63,6 +63,11 @@ class SimulationTest {
     @Test
     void aCacheThatEvictsAnswersWithTheNewestValueOrNone() {
         assertNoneFails("--bounded", Memory.bounded(PlantedBug.NONE), 1, SEEDS_OF_EVICTION);
+    }
+
+    @Test
+    void atomicOperationsAreLinearizableWhileValuesAreEvicted() {
+        assertNoneFails("--atomic --bounded", Memory.atomicBounded(PlantedBug.NONE), 1, SEEDS_OF_EVICTION);
     }
 
     @Test

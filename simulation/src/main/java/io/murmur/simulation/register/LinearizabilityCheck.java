@@ -1,5 +1,6 @@
 package io.murmur.simulation.register;
 
+import io.murmur.kernel.CacheBudget;
 import io.murmur.simulation.register.RegisterOperation.Done;
 import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *       answer contains is left out: in any order that has it, nobody looks between it and the next that overwrites.
  *   <li>A value with a time to live may be gone from the earliest moment at which some clock can take it for expired, and must be at the last.
  *       That the register goes from the value to nothing once is part of what is checked: nobody sees it again.
+ *   <li>A value that its cache may evict may be gone at any moment, and then nobody sees it again either.
  *   <li>One that {@linkplain RegisterAction#isRepeatable may take effect several times} may be taken without being used up.
  * </ul>
  */
@@ -42,15 +44,22 @@ public final class LinearizabilityCheck {
 
     private final long driftNanos;
     private final int mostConfigurations;
+    private final CacheBudget.Eviction eviction;
 
     /**
      * @param drift the most that two clocks that expiries are judged by differ, with what it takes to round them
      */
     public LinearizabilityCheck(Duration drift) {
-        this(drift, MAX_CONFIGURATIONS);
+        this(drift, CacheBudget.Eviction.NONE);
     }
 
-    LinearizabilityCheck(Duration drift, int mostConfigurations) {
+    /** The same for a cache that evicts. */
+    public LinearizabilityCheck(Duration drift, CacheBudget.Eviction eviction) {
+        this(drift, eviction, MAX_CONFIGURATIONS);
+    }
+
+    LinearizabilityCheck(Duration drift, CacheBudget.Eviction eviction, int mostConfigurations) {
+        this.eviction = eviction;
         this.driftNanos = drift.toNanos();
         this.mostConfigurations = mostConfigurations;
     }
@@ -159,7 +168,7 @@ public final class LinearizabilityCheck {
             }
             long firstEnd = firstEnd();
             return isExplainedByDone(state, firstEnd)
-                    || (mayExpire(state, firstEnd) && isExplained(State.EMPTY))
+                    || ((mayExpire(state, firstEnd) || mayBeEvicted(state)) && isExplained(State.EMPTY))
                     || isExplainedByOthers(state, firstEnd);
         }
 
@@ -277,6 +286,11 @@ public final class LinearizabilityCheck {
                                 case RegisterEffect.Life.Anew anew -> anew.timeToLiveMillis() > 0 ? i : State.NONE;
                             });
             };
+        }
+
+        private boolean mayBeEvicted(State state) {
+            return state.value() != null
+                    && (eviction.isByUse() || (eviction == CacheBudget.Eviction.TTL && state.lease() != State.NONE));
         }
 
         // ---- time to live

@@ -2,6 +2,7 @@ package io.murmur.simulation.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.kernel.CacheBudget;
 import io.murmur.simulation.register.RegisterAction.Append;
 import io.murmur.simulation.register.RegisterAction.CompareAndSet;
 import io.murmur.simulation.register.RegisterAction.Delete;
@@ -311,7 +312,7 @@ class LinearizabilityCheckTest {
         }
         during(101, 102, new Read(), answer("abcdefghijklm"));
 
-        assertThat(new LinearizabilityCheck(Duration.ZERO, 1_000).check(history))
+        assertThat(new LinearizabilityCheck(Duration.ZERO, CacheBudget.Eviction.NONE, 1_000).check(history))
                 .isInstanceOf(Verdict.Undecided.class);
     }
 
@@ -337,5 +338,25 @@ class LinearizabilityCheckTest {
 
     private void assertBad() {
         assertThat(verdict()).isInstanceOf(Verdict.NotLinearizable.class);
+    }
+
+    private boolean isGoodWith(CacheBudget.Eviction eviction) {
+        return new LinearizabilityCheck(Duration.ZERO, eviction).check(history) instanceof Verdict.Linearizable;
+    }
+
+    @Test
+    void aValueMayBeEvictedAsItsCacheAllowsAndDoesNotComeBack() {
+        during(0, 1, new Write("a", 60_000, true), NOTHING);
+        during(2, 3, new Read(), NOTHING);
+        assertThat(isGoodWith(CacheBudget.Eviction.NONE)).isFalse();
+        assertThat(isGoodWith(CacheBudget.Eviction.TTL)).isTrue();
+
+        during(4, 5, write("b"), NOTHING);
+        during(6, 7, new Read(), NOTHING);
+        assertThat(isGoodWith(CacheBudget.Eviction.TTL)).isFalse();
+        assertThat(isGoodWith(CacheBudget.Eviction.LFU)).isTrue();
+
+        during(8, 9, new Read(), answer("b"));
+        assertThat(isGoodWith(CacheBudget.Eviction.LFU)).isFalse();
     }
 }

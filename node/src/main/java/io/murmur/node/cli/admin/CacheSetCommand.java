@@ -47,8 +47,8 @@ final class CacheSetCommand implements Callable<Integer> {
         JsonNode cache = node.changeCache(change);
         PrintWriter out = spec.commandLine().getOut();
         CacheTable.print(cache, out);
-        if (CacheTable.full(cache) > 1 && cache.path("eviction").asText().equals("lru")) {
-            out.println("the node holds more than that, and evicts now what was used least lately");
+        if (CacheTable.full(cache) > 1 && !cache.path("eviction").asText().equals("none")) {
+            out.println("the node holds more than that, and evicts now, in the background");
             out.flush();
         }
         return 0;

@@ -31,7 +31,8 @@ final class CacheSettingsOptions {
             names = "--eviction",
             paramLabel = "HOW",
             description =
-                    "what happens past these bounds: lru, values go that were used least lately; none, writes are refused")
+                    "which values go past these bounds: lfu (the default), those that are seldom read; lru, those that were used least lately;"
+                            + " ttl, only those with a time to live; none, writes are refused")
     private @Nullable String eviction;
 
     @Option(names = "--read", paramLabel = "LEVEL", description = "level of reads that say nothing else, as quorum")

@@ -448,6 +448,7 @@ public final class RepairJson {
                 return;
             }
             case Cell.Tombstone ignored -> line.put("kind", "tombstone");
+            case Cell.Live ghost when Cell.isGhost(ghost) -> line.put("kind", "evicted");
             case Cell.Live live -> {
                 line.put("kind", "value");
                 line.put("bytes", live.value().length);

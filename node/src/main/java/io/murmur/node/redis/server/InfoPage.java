@@ -167,11 +167,11 @@ final class InfoPage {
     }
 
     private void memory(Map<String, Object> lines) {
-        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        lines.put("used_memory", heap.getUsed());
-        lines.put("used_memory_human", human(heap.getUsed()));
-        lines.put("used_memory_rss", heap.getCommitted());
-        lines.put("used_memory_rss_human", human(heap.getCommitted()));
+        MemoryUsage memory = MemoryCommands.heapAndBuffers();
+        lines.put("used_memory", memory.getUsed());
+        lines.put("used_memory_human", human(memory.getUsed()));
+        lines.put("used_memory_rss", memory.getCommitted());
+        lines.put("used_memory_rss_human", human(memory.getCommitted()));
         long peak = MemoryCommands.peakBytes();
         lines.put("used_memory_peak", peak);
         lines.put("used_memory_peak_human", human(peak));

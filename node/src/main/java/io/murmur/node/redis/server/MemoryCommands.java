@@ -11,6 +11,7 @@ import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.KeyPlaces;
 import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
@@ -105,12 +106,27 @@ public final class MemoryCommands implements CommandGroup {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     }
 
-    /** Returns how many bytes of the heap were used at most, garbage included. */
-    static long peakBytes() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .mapToLong(pool -> pool.getPeakUsage().getUsed())
+    /** Returns the use of the heap together with the buffers beside it, of which the row cache has most. */
+    static MemoryUsage heapAndBuffers() {
+        MemoryUsage heap = heap();
+        long buffers = bufferBytes();
+        return new MemoryUsage(-1, heap.getUsed() + buffers, heap.getCommitted() + buffers, -1);
+    }
+
+    private static long bufferBytes() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
                 .sum();
+    }
+
+    /** Returns how many bytes of the heap were used at most, garbage included, and those of the buffers beside it. */
+    static long peakBytes() {
+        return bufferBytes()
+                + ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getType() == MemoryType.HEAP)
+                        .mapToLong(pool -> pool.getPeakUsage().getUsed())
+                        .sum();
     }
 
     private void stats(CommandCall call) {
@@ -126,19 +142,19 @@ public final class MemoryCommands implements CommandGroup {
     }
 
     private Reply stats(long keys, long ofClients) {
-        MemoryUsage heap = heap();
+        MemoryUsage memory = heapAndBuffers();
         long peak = peakBytes();
         long stored = facts.storedBytes();
         return new Reply.Pairs(List.of(
                 ServerWords.pair("peak.allocated", Reply.number(peak)),
-                ServerWords.pair("total.allocated", Reply.number(heap.getUsed())),
+                ServerWords.pair("total.allocated", Reply.number(memory.getUsed())),
                 ServerWords.pair("clients.normal", Reply.number(ofClients)),
                 ServerWords.pair("keys.count", Reply.number(keys)),
                 ServerWords.pair("keys.bytes-per-key", Reply.number(keys == 0 ? 0 : stored / keys)),
                 ServerWords.pair("dataset.bytes", Reply.number(stored)),
-                ServerWords.pair("peak.percentage", new Reply.Real(100.0 * heap.getUsed() / peak)),
-                ServerWords.pair("allocator.allocated", Reply.number(heap.getUsed())),
-                ServerWords.pair("allocator.resident", Reply.number(heap.getCommitted()))));
+                ServerWords.pair("peak.percentage", new Reply.Real(100.0 * memory.getUsed() / peak)),
+                ServerWords.pair("allocator.allocated", Reply.number(memory.getUsed())),
+                ServerWords.pair("allocator.resident", Reply.number(memory.getCommitted()))));
     }
 
     private static String verdict(MemoryUsage heap) {

@@ -9,15 +9,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Words of Redis for a cache's budget: {@code maxmemory} and {@code maxmemory-policy}. */
 final class MemoryWords {
 
     static final String MAX_MEMORY = "maxmemory";
     static final String POLICY = "maxmemory-policy";
-
-    private static final String EVICTING = "allkeys-lru";
-    private static final String NOT_EVICTING = "noeviction";
 
     /** In Redis a k is 1000, and a kb 1024. */
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15})(b|k|kb|m|mb|g|gb|)");
@@ -49,8 +47,25 @@ final class MemoryWords {
     }
 
     static String policy(CacheSettings cache) {
-        boolean doesEvict = cache.budget().isBounded() && cache.budget().eviction() == CacheBudget.Eviction.LRU;
-        return doesEvict ? EVICTING : NOT_EVICTING;
+        return policy(cache.budget().isBounded() ? cache.budget().eviction() : CacheBudget.Eviction.NONE);
+    }
+
+    private static String policy(CacheBudget.Eviction eviction) {
+        return switch (eviction) {
+            case LFU -> "allkeys-lfu";
+            case LRU -> "allkeys-lru";
+            case TTL -> "volatile-ttl";
+            case NONE -> "noeviction";
+        };
+    }
+
+    private static CacheBudget.Eviction eviction(String policy) {
+        return Stream.of(CacheBudget.Eviction.values())
+                .filter(eviction -> policy(eviction).equals(policy))
+                .findAny()
+                .orElseThrow(() -> refusal(
+                        POLICY,
+                        "there are allkeys-lfu, allkeys-lru, volatile-ttl and noeviction, not '" + policy + "'"));
     }
 
     /**
@@ -61,19 +76,17 @@ final class MemoryWords {
     static List<String> budget(CacheSettings cache, Map<String, String> said) {
         long maxMemory = said.containsKey(MAX_MEMORY) ? bytes(said.get(MAX_MEMORY)) : maxMemory(cache);
         String policy = said.getOrDefault(POLICY, policy(cache)).toLowerCase(Locale.ROOT);
-        if (!policy.equals(EVICTING) && !policy.equals(NOT_EVICTING)) {
-            throw refusal(POLICY, "there are " + EVICTING + " and " + NOT_EVICTING);
-        }
+        CacheBudget.Eviction eviction = eviction(policy);
         List<String> words = new ArrayList<>();
         words.add("max-bytes=" + (maxMemory == 0 ? "none" : maxMemory + "B"));
         boolean isBounded = maxMemory != 0 || cache.budget().maxEntries() != Long.MAX_VALUE;
         if (isBounded) {
-            words.add("eviction=" + (policy.equals(EVICTING) ? "lru" : "none"));
-        } else if (policy.equals(EVICTING) && said.containsKey(POLICY)) {
+            words.add("eviction=" + eviction.name().toLowerCase(Locale.ROOT));
+        } else if (eviction != CacheBudget.Eviction.NONE && said.containsKey(POLICY)) {
             throw refusal(
                     POLICY,
                     "nothing is evicted without a bound; say both: CONFIG SET maxmemory 1gb maxmemory-policy "
-                            + EVICTING);
+                            + policy);
         }
         return words;
     }

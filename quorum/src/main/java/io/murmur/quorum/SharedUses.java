@@ -1,0 +1,61 @@
+package io.murmur.quorum;
+
+import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Caches;
+import io.murmur.kernel.Uses;
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.PeerRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Uses of values, as far as owners have to hear of them to evict the right ones. A read asks some owners, and only those count it. So the others are asked for a digest as
+ * well, which nobody waits for. Owners count few uses, so that is needed for the first few reads of a value. A coordinator that is no owner cannot tell which those are, and tells the
+ * first living owner alone, which evicts. On the shard's thread.
+ */
+final class SharedUses {
+
+    /** Of later reads one in so many is told of: an owner that has restarted knows no uses. */
+    private static final int REMIND_EVERY = 64;
+
+    private SharedUses() {}
+
+    /**
+     * Tells of a read, if it has found a value, in a cache that evicts by use.
+     *
+     * @param asked places of the owners that know of it
+     */
+    static void share(Coordinator coordinator, Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {
+        if (!(found instanceof Cell.Live)
+                || Cell.isGhost(found)
+                || !isEvictedByUse(coordinator.settings.caches(), key)) {
+            return;
+        }
+        QuorumEnvironment environment = coordinator.environment;
+        int alive = coordinator.plans.alive(plan);
+        int unaware = (plan.self < 0 ? Integer.lowestOneBit(alive) : alive & ~(1 << plan.self)) & ~asked;
+        if (unaware == 0
+                || (environment.storage().uses().of(key).uses() == Uses.MAX_USES
+                        && environment.random().nextInt(REMIND_EVERY) != 0)) {
+            return;
+        }
+        long deadlineNanos = environment.clock().monotonicNanos()
+                + coordinator.settings.readTimeout().toNanos();
+        for (int place = 0; place < plan.size(); place++) {
+            if ((unaware & (1 << place)) != 0) {
+                environment
+                        .network()
+                        .send(
+                                plan.owners.get(place),
+                                new PeerRequest.ReadDigest(coordinator.calls.nextId(), plan.epoch, deadlineNanos, key));
+            }
+        }
+    }
+
+    private static boolean isEvictedByUse(Caches caches, Key key) {
+        CacheSettings cache = caches.get(key.cache());
+        return cache != null
+                && caches.isBounded(cache)
+                && cache.budget().eviction().isByUse();
+    }
+}

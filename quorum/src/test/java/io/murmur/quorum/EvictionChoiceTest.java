@@ -1,0 +1,80 @@
+package io.murmur.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.kernel.CacheBudget.Eviction;
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.quorum.ShardSample.Value;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A cache of 1,000 values, whose timestamps are 0 to 999. Those with an odd one expire, the youngest first. */
+class EvictionChoiceTest {
+
+    private static final List<Value> VALUES = IntStream.range(0, 1000)
+            .mapToObj(i -> new Value(Key.of("cache", "key-" + i), i, 100, i % 2 == 0 ? Cell.NEVER : 90_000 - i))
+            .toList();
+
+    /** 45 values are too many, and a part of another. */
+    private static final double USED = 0.995;
+
+    private static EvictionChoice choice(Eviction eviction, int ghosts, int firstOnProbation) {
+        return EvictionChoice.of(
+                eviction,
+                new EvictionChoice.Sample(VALUES, ghosts, true, 0, Value::bytes),
+                USED,
+                value -> value.timestamp() >= firstOnProbation);
+    }
+
+    @Test
+    void newValuesThatNobodyHasReadGoBeforeOlderOnesThatWereRead() {
+        assertThat(choice(Eviction.LFU, 0, 700)).isEqualTo(new EvictionChoice(VALUES.subList(700, 746), 0));
+    }
+
+    @Test
+    void theSmallQueueKeepsItsTenthAndTheRestGoesByAge() {
+        EvictionChoice choice = choice(Eviction.LFU, 0, 890);
+
+        assertThat(choice.singles()).isEqualTo(VALUES.subList(890, 900));
+        assertThat(choice.shareByAge()).isBetween(0.035, 0.036);
+    }
+
+    @Test
+    void whereNothingIsReadOrGhostsPileUpValuesGoByAgeAlone() {
+        EvictionChoice byAge = choice(Eviction.LRU, 0, 700);
+
+        assertThat(byAge.singles()).isEmpty();
+        assertThat(byAge.shareByAge()).isBetween(0.045, 0.046);
+        assertThat(choice(Eviction.LFU, 0, 5)).isEqualTo(byAge);
+        assertThat(choice(Eviction.LFU, 2001, 700)).isEqualTo(byAge);
+    }
+
+    @Test
+    void whatASampleCannotMendGoesByAgeInAllOfTheCache() {
+        EvictionChoice.Sample part = new EvictionChoice.Sample(VALUES, 0, false, 0, Value::bytes);
+
+        assertThat(EvictionChoice.of(Eviction.LFU, part, 1.1, value -> value.timestamp() >= 500)
+                        .shareByAge())
+                .isBetween(0.13, 0.14);
+    }
+
+    @Test
+    void ofValuesWithATimeToLiveThoseGoThatExpireFirstAndNoneByAge() {
+        List<Value> soonest =
+                IntStream.range(0, 46).mapToObj(i -> VALUES.get(999 - 2 * i)).toList();
+
+        assertThat(choice(Eviction.TTL, 0, 0)).isEqualTo(new EvictionChoice(soonest, 0));
+        assertThat(choice(Eviction.NONE, 0, 0)).isEqualTo(new EvictionChoice(List.of(), 0));
+    }
+
+    @Test
+    void whatIsAboutToExpireIsChosenLast() {
+        EvictionChoice.Sample later = new EvictionChoice.Sample(VALUES, 0, true, 79_100, Value::bytes);
+
+        assertThat(EvictionChoice.of(Eviction.TTL, later, USED, value -> true).singles())
+                .startsWith(VALUES.get(899))
+                .doesNotContain(VALUES.get(999));
+    }
+}

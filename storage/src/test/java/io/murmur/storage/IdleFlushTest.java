@@ -1,0 +1,42 @@
+package io.murmur.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import io.murmur.kernel.ring.NodeId;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class IdleFlushTest {
+
+    @Test
+    void aLargeMemtableIsFlushedOnceNothingIsWrittenAndASmallOneStays() throws IOException {
+        SeededStore bench = new SeededStore(StoreSettings.of(1, slot -> 0));
+        write(bench, "small", 100);
+        pass(bench, 5);
+        assertThat(bench.store.counters().flushes.sum()).isZero();
+
+        write(bench, "large", (int) IdleFlush.MIN_BYTES);
+        for (int i = 0; i < 5; i++) {
+            pass(bench, 1);
+            write(bench, "more-" + i, 100);
+        }
+        assertThat(bench.store.counters().flushes.sum()).isZero();
+
+        pass(bench, 5);
+        assertThat(bench.store.counters().memtableBytes.get()).isZero();
+    }
+
+    private static void write(SeededStore bench, String key, int bytes) {
+        bench.write(Key.of("cache", key), new Cell.Live(new Version(1, new NodeId(1, 1)), Cell.NEVER, new byte[bytes]));
+    }
+
+    private static void pass(SeededStore bench, int halves) {
+        for (int i = 0; i < halves; i++) {
+            bench.threads.pass(IdleFlush.QUIET.dividedBy(2));
+            bench.threads.runUntilIdle();
+        }
+    }
+}
