@@ -64,6 +64,12 @@ final class BoundedLoad implements Callable<Integer> {
     @Option(names = "--in-flight", defaultValue = "16", description = "writes at once (default: ${DEFAULT-VALUE})")
     private int inFlight;
 
+    @Option(
+            names = "--memory-mib",
+            description =
+                    "limit of memory for each node, as in a container, with a full page cache; needs root (default: none)")
+    private int memoryMebibytes;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -82,7 +88,9 @@ final class BoundedLoad implements Callable<Integer> {
         settings.add("caches=default:max-bytes=" + maxMebibytes + "MiB");
         cluster.settings = settings;
         List<Minute> all = new ArrayList<>();
-        try (LocalCluster nodes = cluster.start();
+        try (MemoryLimits limits =
+                        memoryMebibytes > 0 ? new MemoryLimits(cluster.nodes, memoryMebibytes, cluster.data) : null;
+                LocalCluster nodes = limits == null ? cluster.start() : cluster.start(limits);
                 Target target = new MurmurTarget(
                         ClusterOptions.connect(ClusterOptions.addresses(nodes)),
                         CallOptions.at(ConsistencyLevel.QUORUM),

@@ -7,6 +7,7 @@ import io.murmur.benchmarks.driver.LoadStatistics;
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.benchmarks.driver.Workload;
 import io.murmur.benchmarks.driver.Workload.Distribution;
+import io.murmur.benchmarks.hits.EvictionsCommand;
 import io.murmur.benchmarks.hits.HitRatio;
 import io.murmur.benchmarks.hours.BadHours;
 import io.murmur.benchmarks.locks.LocksCommand;
@@ -62,6 +63,7 @@ import picocli.CommandLine.Spec;
             MemoryUse.class,
             BoundedLoad.class,
             HitRatio.class,
+            EvictionsCommand.class,
             ScaleCommand.class,
             ProfilesCommand.class,
             JmhCommand.class,

@@ -58,13 +58,18 @@ public final class ClusterOptions {
 
     /** Starts the processes and waits until they are ready. They end with this process, however it ends. */
     public LocalCluster start() throws IOException, InterruptedException {
+        return start(node -> "127.0.0.1");
+    }
+
+    /** The same on hosts of their own. */
+    LocalCluster start(LocalCluster.Hosts hosts) throws IOException, InterruptedException {
         if (nodes < 1 || shards < 1) {
             throw new IOException("--nodes and --shards must be at least 1");
         }
         List<String> flags = new ArrayList<>(
                 List.of("--set", "shards=" + shards, "--set", "caches=default:durability=" + durability));
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
-        LocalCluster cluster = new LocalCluster(data, basePort, nodes, nodes, flags, jvmFlags());
+        LocalCluster cluster = new LocalCluster(data, basePort, nodes, nodes, flags, jvmFlags(), hosts);
         cluster.checkPorts();
         cluster.prepareFolder();
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));

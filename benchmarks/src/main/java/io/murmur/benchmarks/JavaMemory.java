@@ -76,12 +76,4 @@ record JavaMemory(List<Instances> classes, long committedBytes, Map<String, Long
     long liveBytes() {
         return classes.stream().mapToLong(Instances::bytes).sum();
     }
-
-    /** How many objects of this class there are. */
-    long count(String name) {
-        return classes.stream()
-                .filter(each -> each.name.equals(name))
-                .mapToLong(Instances::count)
-                .sum();
-    }
 }

@@ -6,8 +6,11 @@ import io.murmur.benchmarks.driver.LoadStatistics;
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.benchmarks.driver.Workload;
 import io.murmur.benchmarks.driver.Workload.Operation;
+import io.murmur.client.BlockingCache;
 import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -40,20 +43,28 @@ import redis.clients.jedis.Pipeline;
             "A node is measured when nothing happens in it and all garbage has been collected.",
             "By default storage.row-cache-bytes is as large as it takes; --set chooses otherwise. For other flags of the nodes' JVMs set MURMUR_JAVA_OPTIONS; with"
                     + " -XX:NativeMemoryTracking=summary among them, what is not heap is told apart too.",
-            "Needs redis-server and redis-cli on the path. Exit code 1: not all records were in memory."
+            "Needs redis-server or valkey-server, and redis-cli on the path. Exit code 1: not all records were in memory."
         })
 final class MemoryUse implements Callable<Integer> {
 
-    private static final int IN_FLIGHT = 64;
+    private static final int IN_FLIGHT = 512;
     private static final int PIPELINE = 1000;
     private static final int CLASSES_SHOWN = 14;
     private static final int PEER_OFFSET = 500;
+    private static final int PROBES = 2000;
 
     /** What the store counts for a cached cell beyond its bytes, and a little more: the cells of a shard are not exactly its share. */
     private static final int ROW_CACHE_BYTES_BESIDE = 80;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--peer",
+            paramLabel = "redis|valkey",
+            defaultValue = "redis",
+            description = "what is measured beside it (default: ${DEFAULT-VALUE})")
+    private String peer = "redis";
 
     @Option(names = "--keys", defaultValue = "1000000", description = "records (default: ${DEFAULT-VALUE})")
     private int keys;
@@ -104,6 +115,9 @@ final class MemoryUse implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (!peer.equals("redis") && !peer.equals("valkey")) {
+            throw new IOException("--peer is redis or valkey, not '" + peer + "'");
+        }
         List<String> settings = new ArrayList<>(List.of(
                 "storage.row-cache-bytes=" + (long) keys * (ROW_CACHE_BYTES_BESIDE + keyBytes + valueBytes) + "B",
                 // Filling is not what is measured, and a machine that is busy with it may take its time.
@@ -115,7 +129,7 @@ final class MemoryUse implements Callable<Integer> {
                 spec.commandLine().getOut(),
                 "Memory of a record",
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
-                RedisProcesses.output(List.of("redis-server", "--version")).strip());
+                RedisProcesses.output(List.of(peer + "-server", "--version")).strip());
         report.line("");
         report.line(String.format(
                 Locale.ROOT,
@@ -128,6 +142,7 @@ final class MemoryUse implements Callable<Integer> {
                 jvmFlags()));
         JavaMemory heap;
         Measured node;
+        long missing;
         try (LocalCluster nodes = cluster.start()) {
             ProcessHandle process = nodes.process(0).toHandle();
             JavaMemory.of(process);
@@ -136,20 +151,39 @@ final class MemoryUse implements Callable<Integer> {
             TimeUnit.SECONDS.sleep(settleSeconds);
             heap = JavaMemory.of(process);
             node = new Measured("Murmur, one node", empty, ProcessMemory.of(process));
+            missing = notInMemory(nodes, workload);
         }
         Measured redis = measureRedis(workload);
         report(report, node, redis, heap);
         report.write(results.folder(), name);
-        // A cell in the row cache is an array of bytes; few of the others are any.
-        long inMemory = heap.count("[B");
-        if (inMemory < keys) {
-            report.line(String.format(
-                    Locale.ROOT,
-                    "Only %,d values are in the node's heap: raise storage.row-cache-bytes by --set.",
-                    inMemory));
+        if (missing > 0) {
+            report.line(missing + " of " + PROBES
+                    + " reads were not answered by the row cache: raise storage.row-cache-bytes by --set.");
             return 1;
         }
         return 0;
+    }
+
+    /** Reads keys from the first to the last at all owners, and returns how many of them the first node had not in its row cache. */
+    private long notInMemory(LocalCluster nodes, Workload workload) throws IOException, InterruptedException {
+        long before = rowCacheHits(nodes);
+        try (MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
+            BlockingCache<byte[], byte[]> cache =
+                    client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
+            for (long probe = 0; probe < PROBES; probe++) {
+                cache.get(workload.key((int) (probe * keys / PROBES)), CallOptions.at(ConsistencyLevel.ALL));
+            }
+        }
+        return PROBES - (rowCacheHits(nodes) - before);
+    }
+
+    private static long rowCacheHits(LocalCluster nodes) throws IOException, InterruptedException {
+        return String.valueOf(nodes.text(0, "/metrics"))
+                .lines()
+                .filter(line -> line.startsWith("murmur_row_cache_hits_total"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .findAny()
+                .orElseThrow(() -> new IOException("the node does not tell its metrics"));
     }
 
     /** Those that the nodes have from this process. */
@@ -175,8 +209,8 @@ final class MemoryUse implements Callable<Integer> {
 
     private Measured measureRedis(Workload workload) throws IOException, InterruptedException {
         int port = cluster.basePort + PEER_OFFSET;
-        try (RedisProcesses server =
-                        RedisProcesses.one(cluster.data.resolve("redis"), port, RedisProcesses.Appending.NO);
+        try (RedisProcesses server = RedisProcesses.one(
+                        peer + "-server", cluster.data.resolve("redis"), port, RedisProcesses.Appending.NO);
                 Jedis redis = new Jedis("127.0.0.1", port)) {
             ProcessHandle process = server.handles().get(0);
             ProcessMemory empty = ProcessMemory.of(process);
@@ -194,7 +228,7 @@ final class MemoryUse implements Callable<Integer> {
                 throw new IOException("Redis holds " + redis.dbSize() + " keys instead of " + keys);
             }
             TimeUnit.SECONDS.sleep(settleSeconds);
-            return new Measured("Redis", empty, ProcessMemory.of(process));
+            return new Measured(peer, empty, ProcessMemory.of(process));
         }
     }
 
@@ -213,8 +247,9 @@ final class MemoryUse implements Callable<Integer> {
         report.line("");
         report.line(String.format(
                 Locale.ROOT,
-                "**%.2f times Redis.** The node's heap: %s MiB live (%.0f bytes a record), %s MiB committed.",
+                "**%.2f times its memory, and %.2f times what the records add.** The node's heap: %s MiB live (%.0f bytes a record), %s MiB committed.",
                 ratio,
+                node.addedPerRecord(keys) / redis.addedPerRecord(keys),
                 mebibytes(heap.liveBytes()),
                 heap.liveBytes() / (double) keys,
                 mebibytes(heap.committedBytes())));
@@ -243,7 +278,7 @@ final class MemoryUse implements Callable<Integer> {
         facts.put("settings", String.join(" ", cluster.settings));
         facts.put("jvm", jvmFlags());
         node.addTo(facts, "node", keys);
-        redis.addTo(facts, "redis", keys);
+        redis.addTo(facts, peer, keys);
         facts.put("node.heapLiveBytes", heap.liveBytes());
         facts.put("node.heapCommittedBytes", heap.committedBytes());
         facts.put("ratio", ratio);

@@ -37,11 +37,13 @@ public final class RedisProcesses implements AutoCloseable {
         }
     }
 
+    private final String program;
     private final Path folder;
     private final int port;
     private final List<Process> servers = new ArrayList<>();
 
-    private RedisProcesses(Path folder, int port) {
+    private RedisProcesses(String program, Path folder, int port) {
+        this.program = program;
         this.folder = folder.toAbsolutePath();
         this.port = port;
     }
@@ -60,7 +62,13 @@ public final class RedisProcesses implements AutoCloseable {
     /** One alone. */
     public static RedisProcesses one(Path folder, int port, Appending appending)
             throws IOException, InterruptedException {
-        RedisProcesses redis = new RedisProcesses(folder, port);
+        return one("redis-server", folder, port, appending);
+    }
+
+    /** One alone, of a program on the path that takes the options of Redis, as {@code valkey-server}. */
+    static RedisProcesses one(String program, Path folder, int port, Appending appending)
+            throws IOException, InterruptedException {
+        RedisProcesses redis = new RedisProcesses(program, folder, port);
         try {
             redis.start(0, appending.flags());
             redis.await(0, "ping", "PONG");
@@ -74,7 +82,7 @@ public final class RedisProcesses implements AutoCloseable {
     /** Three masters, each with a replica. */
     public static RedisProcesses cluster(Path folder, int port, Appending appending)
             throws IOException, InterruptedException {
-        RedisProcesses redis = new RedisProcesses(folder, port);
+        RedisProcesses redis = new RedisProcesses("redis-server", folder, port);
         try {
             redis.makeCluster(appending);
         } catch (IOException | InterruptedException e) {
@@ -111,7 +119,7 @@ public final class RedisProcesses implements AutoCloseable {
     private void start(int server, List<String> flags) throws IOException {
         Path own = Files.createDirectories(folder.resolve(String.valueOf(server)));
         List<String> command = new ArrayList<>(List.of(
-                "redis-server",
+                program,
                 "--bind",
                 "127.0.0.1",
                 "--save",
@@ -128,7 +136,7 @@ public final class RedisProcesses implements AutoCloseable {
                     .redirectOutput(own.resolve("log").toFile())
                     .start();
         } catch (IOException e) {
-            throw new IOException("redis-server cannot be started; install it", e);
+            throw new IOException(program + " cannot be started; install it", e);
         }
         servers.add(process);
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "stop-redis"));

@@ -34,7 +34,6 @@ class JavaMemoryTest {
                         new Instances("[B", 2_049_392, 157_081_984),
                         new Instances("io.murmur.kernel.data.Cell$Live", 1_000_000, 24_000_000));
         assertThat(memory.liveBytes()).isEqualTo(181_081_984);
-        assertThat(memory.count("io.murmur.kernel.data.Cell$Live")).isEqualTo(1_000_000);
         assertThat(memory.nativeBytes()).isEmpty();
     }
 

@@ -30,11 +30,11 @@ import picocli.CommandLine.Spec;
         description = {
             "Replay real traces as cache-aside against Murmur's own store, Caffeine, LRU and Redis, each with the same bytes of keys and values"
                     + " in memory, and report the share of requests answered from memory.",
-            "Murmur evicts nothing: what has left memory is read from a table on disk. Here only an answer from memory is a hit; the column"
+            "Without a budget Murmur evicts nothing: what has left memory is read from a table on disk. Here only an answer from memory is a hit; the column"
                     + " 'Murmur, with disk' is what a client sees.",
             "The bounds of Murmur's store and of Redis count more than keys and values; they are chosen such that what is held is the budget,"
                     + " and what was held is in the files. 'Redis, equal memory' has as much memory beyond an empty server as Murmur's store has"
-                    + " heap beyond what there was without it.",
+                    + " heap and row cache beyond what there was without it.",
             "Needs redis-server and redis-cli on the path, but with --no-redis."
         })
 public final class HitRatio implements Callable<Integer> {
@@ -110,19 +110,10 @@ public final class HitRatio implements Callable<Integer> {
     private String name = "hits";
 
     /**
-     * One replay.
-     *
-     * @param bound what the cache was told, in its own measure of bytes
-     * @param heldBytes of keys and values at the end
-     * @param refused puts there was no room for
-     */
-    private record Outcome(int hits, long bound, long heldBytes, int refused) {}
-
-    /**
      * @param answered hits to a client
      * @param heapBytes that were there with the store and not without
      */
-    private record Own(Outcome memory, int answered, long heapBytes) {}
+    private record Own(Replay memory, int answered, long heapBytes) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -185,22 +176,23 @@ public final class HitRatio implements Callable<Integer> {
             add(facts, "murmur", requests, own.memory);
             facts.put("murmur.heapBytes", own.heapBytes);
             facts.put("murmur.withDisk", share(requests, own.answered));
-            Outcome caffeine = outcome(requests, new WindowTinyLfu(requests, budget), budget);
+            Replay caffeine = outcome(requests, new WindowTinyLfu(requests, budget), budget);
             add(facts, "caffeine", requests, caffeine);
-            Outcome lru = outcome(requests, new LeastRecentlyUsed(requests, budget), budget);
+            Replay lru = outcome(requests, new LeastRecentlyUsed(requests, budget), budget);
             add(facts, "lru", requests, lru);
-            Outcome payload = withRedis ? redisOfPayload(requests, budget) : null;
-            Outcome memory = withRedis ? redis(requests, own.heapBytes) : null;
+            RedisReplays redis = new RedisReplays(requests, data.resolve("redis"), redisPort, redisPolicy);
+            Replay payload = withRedis ? redis.ofPayload(budget) : null;
+            Replay memory = withRedis ? redis.ofMemory(own.heapBytes) : null;
             add(facts, "redisEqualPayload", requests, payload);
             add(facts, "redisEqualMemory", requests, memory);
             report.row(
                     String.format(Locale.ROOT, "%.0f %% (%,d bytes)", percent, budget),
                     optimum == null ? "" : percent(optimum),
-                    percent(share(requests, own.memory.hits)),
-                    percent(share(requests, caffeine.hits)),
-                    percent(share(requests, lru.hits)),
-                    payload == null ? "" : percent(share(requests, payload.hits)),
-                    memory == null ? "" : percent(share(requests, memory.hits)),
+                    percent(share(requests, own.memory.hits())),
+                    percent(share(requests, caffeine.hits())),
+                    percent(share(requests, lru.hits())),
+                    payload == null ? "" : percent(share(requests, payload.hits())),
+                    memory == null ? "" : percent(share(requests, memory.hits())),
                     percent(share(requests, own.answered)));
             report.fact(facts);
         }
@@ -214,24 +206,24 @@ public final class HitRatio implements Callable<Integer> {
         return String.format(Locale.ROOT, "%.2f", 100 * share);
     }
 
-    private static void add(Map<String, Object> facts, String who, Requests requests, @Nullable Outcome outcome) {
+    private static void add(Map<String, Object> facts, String who, Requests requests, @Nullable Replay outcome) {
         if (outcome != null) {
-            facts.put(who + ".hits", share(requests, outcome.hits));
-            facts.put(who + ".heldBytes", outcome.heldBytes);
-            facts.put(who + ".bound", outcome.bound);
-            facts.put(who + ".refusedPuts", outcome.refused);
+            facts.put(who + ".hits", share(requests, outcome.hits()));
+            facts.put(who + ".heldBytes", outcome.heldBytes());
+            facts.put(who + ".bound", outcome.bound());
+            facts.put(who + ".refusedPuts", outcome.refused());
         }
     }
 
-    private static Outcome outcome(Requests requests, BoundedCache cache, long bound) {
+    private static Replay outcome(Requests requests, BoundedCache cache, long bound) {
         int hits = cache.replay(requests.ids());
-        return new Outcome(hits, bound, cache.heldBytes(), 0);
+        return new Replay(hits, bound, cache.heldBytes(), 0);
     }
 
     private Own own(Requests requests, long budget) throws IOException, InterruptedException {
         long records = requests.distinct().length;
         long first = budget + (long) ((double) budget * records * OVERHEAD_BYTES / requests.distinctBytes());
-        return Bound.search(budget, first, own -> own.memory.heldBytes, bound -> ownWith(requests, bound));
+        return Bound.search(budget, first, own -> own.memory.heldBytes(), bound -> ownWith(requests, bound));
     }
 
     private Own ownWith(Requests requests, long bound) throws IOException {
@@ -239,8 +231,9 @@ public final class HitRatio implements Callable<Integer> {
         long before = heapBytes();
         try (ReplicaMemory memory = new ReplicaMemory(requests, data.resolve("store"), tables, bound - tables)) {
             int hits = memory.replay(requests.ids());
-            long heap = heapBytes() - before;
-            return new Own(new Outcome(hits, bound, memory.heldBytes(), 0), memory.answered(), heap);
+            // The row cache is beside the heap.
+            long heap = heapBytes() - before + bound - tables;
+            return new Own(new Replay(hits, bound, memory.heldBytes(), 0), memory.answered(), heap);
         }
     }
 
@@ -249,31 +242,5 @@ public final class HitRatio implements Callable<Integer> {
         memory.gc();
         memory.gc();
         return memory.getHeapMemoryUsage().getUsed();
-    }
-
-    private Outcome redisOfPayload(Requests requests, long budget) throws IOException, InterruptedException {
-        long first;
-        try (RedisCache redis = redis(requests)) {
-            // How much memory so many bytes of records take hardly depends on which they are: filling is quick.
-            first = Bound.search(budget, 2 * budget, Outcome::heldBytes, bound -> {
-                        redis.restart(bound);
-                        redis.fill(requests.distinct());
-                        return new Outcome(0, bound, redis.heldBytes(), 0);
-                    })
-                    .bound;
-        }
-        return Bound.search(budget, first, Outcome::heldBytes, bound -> redis(requests, bound));
-    }
-
-    private Outcome redis(Requests requests, long bound) throws IOException, InterruptedException {
-        try (RedisCache redis = redis(requests)) {
-            redis.restart(bound);
-            int hits = redis.replay(requests.ids());
-            return new Outcome(hits, bound, redis.heldBytes(), redis.refused());
-        }
-    }
-
-    private RedisCache redis(Requests requests) throws IOException, InterruptedException {
-        return new RedisCache(requests, data.resolve("redis"), redisPort, redisPolicy);
     }
 }

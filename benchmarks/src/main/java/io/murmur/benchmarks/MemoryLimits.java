@@ -1,0 +1,71 @@
+package io.murmur.benchmarks;
+
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Limits of memory for nodes, as containers have them: a control group for each, whose page cache is full before the node starts. Needs root, and version 1 of Linux's
+ * control groups.
+ */
+final class MemoryLimits implements LocalCluster.Hosts, AutoCloseable {
+
+    private static final String CONTROLLER = ":memory:";
+
+    /** Enters the group $1, reads as many MiB as $3 of the file $2, and becomes the rest. */
+    private static final String ENTER =
+            "echo $$ >\"$1/cgroup.procs\" && truncate -s \"$3\"M \"$2\" && cat \"$2\" >/dev/null && shift 3 && exec \"$@\"";
+
+    private final List<Path> groups = new ArrayList<>();
+    private final Path folder;
+    private final int mebibytes;
+
+    /** @param folder for the files that fill the page caches */
+    MemoryLimits(int nodes, int mebibytes, Path folder) throws IOException {
+        this.folder = folder.toAbsolutePath();
+        this.mebibytes = mebibytes;
+        String own = Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
+                .filter(line -> line.contains(CONTROLLER))
+                .findAny()
+                .orElseThrow(() ->
+                        new IOException("--memory-mib needs version 1 of control groups, which this machine has not"));
+        Path parent = Path.of("/sys/fs/cgroup/memory", own.substring(own.indexOf(CONTROLLER) + CONTROLLER.length()));
+        for (int node = 0; node < nodes; node++) {
+            groups.add(Files.createDirectory(
+                    parent.resolve("murmur-" + ProcessHandle.current().pid() + "-" + node)));
+            Files.writeString(groups.getLast().resolve("memory.limit_in_bytes"), mebibytes + "M");
+        }
+    }
+
+    @Override
+    public String address(int node) {
+        return "127.0.0.1";
+    }
+
+    @Override
+    public List<String> run(int node, List<String> command) {
+        List<String> limited = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                ENTER,
+                "sh",
+                groups.get(node).toString(),
+                folder.resolve("filler-" + node).toString(),
+                String.valueOf(mebibytes)));
+        // As the image starts it.
+        limited.addAll(List.of(command.getFirst(), "-XX:MaxRAMPercentage=60"));
+        limited.addAll(command.subList(1, command.size()));
+        return limited;
+    }
+
+    /** To be called when the nodes have ended. */
+    @Override
+    public void close() throws IOException {
+        for (Path group : groups) {
+            Files.delete(group);
+        }
+    }
+}

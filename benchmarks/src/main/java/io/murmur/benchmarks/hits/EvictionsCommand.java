@@ -1,0 +1,219 @@
+package io.murmur.benchmarks.hits;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.benchmarks.ClusterOptions;
+import io.murmur.benchmarks.RedisProcesses;
+import io.murmur.benchmarks.ResultOptions;
+import io.murmur.benchmarks.Results;
+import io.murmur.benchmarks.hits.Requests.ValueSizes;
+import io.murmur.client.BlockingCache;
+import io.murmur.client.CacheOptions;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
+import io.murmur.node.demo.AccessTrace;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Command that shows the hit ratios of caches with a budget: {@code ./murmur bench evictions}. */
+@Command(
+        name = "evictions",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Replay real traces as cache-aside at QUORUM through a cluster whose caches have a budget, and against Caffeine and Redis with"
+                    + " allkeys-lfu, all with room for the same keys and values. The traces run side by side, each in a cache of its own.",
+            "Needs redis-server and redis-cli on the path. Exit code 0: each time within a point of Caffeine, and above Redis."
+        },
+        footer = {"", "Example: ./murmur bench evictions --trace web07.trace.xz --trace web12.trace.xz"})
+public final class EvictionsCommand implements Callable<Integer> {
+
+    private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final int REDIS_PORT_OFFSET = 500;
+
+    /** Requests between two looks at how much is held. */
+    private static final int LOOK_EVERY = 1000;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(names = "--trace", paramLabel = "FILE", required = true, description = "as for 'bench hits'; repeatable")
+    private List<Path> files = List.of();
+
+    @Option(
+            names = "--requests",
+            defaultValue = "100000",
+            description = "of each trace at most (default: ${DEFAULT-VALUE})")
+    private int most;
+
+    @Option(
+            names = "--percent",
+            split = ",",
+            defaultValue = "5,10,25",
+            description = "budgets, of all objects of a trace (default: ${DEFAULT-VALUE})")
+    private List<Integer> percents = List.of();
+
+    @Option(names = "--eviction", defaultValue = "LFU", description = "LFU or LRU (default: ${DEFAULT-VALUE})")
+    private CacheOptions.Eviction eviction = CacheOptions.Eviction.LFU;
+
+    @Option(
+            names = "--turnover",
+            paramLabel = "SECONDS",
+            defaultValue = "8",
+            description =
+                    "least time in which as many values are put as a cache has room for: nodes evict a moment late (default: ${DEFAULT-VALUE})")
+    private double turnoverSeconds;
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private ResultOptions results = new ResultOptions();
+
+    /** A trace with a budget of so many entries. */
+    private record Run(String trace, Requests requests, int percent) {
+
+        int entries() {
+            return Math.max(1, requests.distinct().length * percent / 100);
+        }
+
+        long bytes() {
+            return (long) entries() * requests.bytes(0);
+        }
+
+        double percentOfRequests(int hits) {
+            return 100.0 * hits / requests.ids().length;
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
+        Results page = new Results(
+                spec.commandLine().getOut(),
+                "Hit ratios of caches with a budget",
+                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                cluster.words() + "; "
+                        + RedisProcesses.output(List.of("redis-server", "--version"))
+                                .strip() + "; percent of the requests, and of the budget that was held");
+        page.header("trace", "budget, entries", "Murmur", "held", "Caffeine", "Redis", "held");
+        boolean isMet = true;
+        try (LocalCluster nodes = cluster.start();
+                MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes));
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (int percent : percents) {
+                Map<Run, Future<Replay>> replays = new LinkedHashMap<>();
+                for (Path file : files) {
+                    AccessTrace trace = AccessTrace.read(file, most);
+                    Run run = new Run(trace.name(), new Requests(trace.ids(), ValueSizes.FIXED), percent);
+                    String name = "trace-" + replays.size() + "-" + percent;
+                    client.createCache(
+                                    name,
+                                    CacheOptions.DEFAULT
+                                            .withMaxEntries(run.entries())
+                                            .withEviction(eviction))
+                            .get();
+                    replays.put(run, threads.submit(() -> replay(run, name, client, nodes)));
+                }
+                for (Map.Entry<Run, Future<Replay>> one : replays.entrySet()) {
+                    isMet &= compare(one.getKey(), one.getValue().get(), nodes.port(0) + REDIS_PORT_OFFSET, page);
+                }
+            }
+        }
+        page.write(results.folder(), "evictions");
+        return isMet ? 0 : 1;
+    }
+
+    /** What is held is the mean of what the first node has found since the cache was first full, which is just before it evicts. */
+    private Replay replay(Run run, String name, MurmurClient client, LocalCluster nodes)
+            throws IOException, InterruptedException {
+        BlockingCache<byte[], byte[]> cache =
+                client.cache(name, Codec.bytes(), Codec.bytes()).blocking();
+        int entries = run.entries();
+        long nanosPerPut = (long) (turnoverSeconds * 1e9 / entries);
+        LongSummaryStatistics held = new LongSummaryStatistics();
+        long dueNanos = System.nanoTime();
+        int asked = 0;
+        int hits = 0;
+        for (int id : run.requests.ids()) {
+            if (cache.get(Requests.key(id), QUORUM).isPresent()) {
+                hits++;
+            } else {
+                TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+                dueNanos = Math.max(dueNanos + nanosPerPut, System.nanoTime() - nanosPerPut * entries / 100);
+                cache.put(Requests.key(id), new byte[run.requests.sizes().of(id)], QUORUM);
+            }
+            if (++asked % LOOK_EVERY == 0 && asked - hits > entries) {
+                noteHeld(nodes.page(0, "/caches"), name, held);
+            }
+        }
+        client.dropCache(name).join();
+        return new Replay(hits, entries, Math.round(held.getAverage() * run.requests.bytes(0)), 0);
+    }
+
+    private static void noteHeld(@Nullable JsonNode page, String name, LongSummaryStatistics held) {
+        if (page != null) {
+            page.path("caches")
+                    .valueStream()
+                    .filter(cache -> cache.path("name").asText().equals(name))
+                    .forEach(cache -> held.accept(cache.path("entries").asLong()));
+        }
+    }
+
+    private boolean compare(Run run, Replay own, int redisPort, Results page) throws IOException, InterruptedException {
+        Replay peer = new RedisReplays(run.requests, cluster.data().resolve("redis"), redisPort, "allkeys-lfu")
+                .ofPayload(run.bytes());
+        double murmur = run.percentOfRequests(own.hits());
+        double caffeine =
+                run.percentOfRequests(new WindowTinyLfu(run.requests, run.bytes()).replay(run.requests.ids()));
+        double redis = run.percentOfRequests(peer.hits());
+        double held = 100.0 * own.heldBytes() / run.bytes();
+        page.row(
+                run.trace,
+                run.percent + " %, " + run.entries(),
+                text(murmur),
+                text(held),
+                text(caffeine),
+                text(redis),
+                text(100.0 * peer.heldBytes() / run.bytes()));
+        page.fact(new TreeMap<>(Map.of(
+                "benchmark",
+                "evictions",
+                "trace",
+                run.trace,
+                "entries",
+                run.entries(),
+                "murmur",
+                murmur,
+                "held",
+                held,
+                "caffeine",
+                caffeine,
+                "redis",
+                redis)));
+        return murmur >= caffeine - 1 && murmur > redis;
+    }
+
+    private static String text(double percent) {
+        return String.format(Locale.ROOT, "%.2f", percent);
+    }
+}
