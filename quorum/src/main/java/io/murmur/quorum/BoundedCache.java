@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /** A shard's part of a cache with a budget, its own or the node's: how much there is of it, and its evictions, one at a time. On the shard's thread. */
 final class BoundedCache {
@@ -204,11 +205,15 @@ final class BoundedCache {
         if (choice.shareByAge() > 0 && nowNanos() - byAgeNanos >= PAUSE_NANOS) {
             // What has been used stays, so more has to be chosen than has to go.
             double share = Math.min(MAX_SHARE, choice.shareByAge() / (isUrgent ? 1 : 1 - stayed));
-            evictByAge(sample.oldest(share), slots, found, isUrgent);
+            long youngest = Version.before(environment.clock().wallMillis() - YOUNGEST_MILLIS)
+                    .timestamp();
+            List<Value> going = sample.oldest(share).stream()
+                    .filter(value -> Long.compareUnsigned(value.timestamp(), youngest) <= 0)
+                    .toList();
+            evictByAge(going, slots, found, isUrgent);
             if (!found.isWhole() && sample.values().size() < SURE) {
-                // Such samples would take many looks to show what the owners evict now, and each look would evict
-                // again.
-                double left = 1 - Math.min(share, choice.shareByAge());
+                // Such samples would take many looks to show what goes now, and each look would evict again.
+                double left = 1 - Math.min(sample.shareOf(going), choice.shareByAge());
                 entries *= left;
                 bytes *= left;
             }
@@ -245,23 +250,25 @@ final class BoundedCache {
         }
     }
 
-    private void evictByAge(List<Value> oldest, BitSet ownSlots, ShardSample.Found found, boolean isUrgent) {
-        long youngest = Version.before(environment.clock().wallMillis() - YOUNGEST_MILLIS)
-                .timestamp();
-        List<Value> going = oldest.stream()
-                .filter(value ->
-                        ownSlots.get(value.key().slot()) && Long.compareUnsigned(value.timestamp(), youngest) <= 0)
-                .toList();
-        if (going.isEmpty()) {
+    private void evictByAge(List<Value> going, BitSet ownSlots, ShardSample.Found found, boolean isUrgent) {
+        int[] ownOnes = going.stream()
+                .mapToInt(value -> value.key().slot())
+                .filter(ownSlots::get)
+                .toArray();
+        // The sample of a large cache may lie in one partition, whoever evicts there.
+        double chosen = found.isWhole()
+                ? ownOnes.length
+                : found.times()
+                        * going.size()
+                        * ownSlots.cardinality()
+                        / Math.max(1, evictions.slots(settings, true).cardinality());
+        if (chosen == 0) {
             return;
         }
         long upTo = going.getLast().timestamp();
         // Of few values, few partitions have any; but ghosts are everywhere.
         boolean areFew = found.isWhole() && found.ghosts().getOrDefault(settings.name(), 0) <= entries;
-        BitSet slots = areFew
-                ? going.stream().mapToInt(value -> value.key().slot()).collect(BitSet::new, BitSet::set, BitSet::or)
-                : ownSlots;
-        double chosen = found.times() * going.size();
+        BitSet slots = areFew ? IntStream.of(ownOnes).collect(BitSet::new, BitSet::set, BitSet::or) : ownSlots;
         CacheSettings chosenBy = settings;
         IntConsumer evictTheRest = renewed -> {
             // By another budget or another policy these values may have to stay.

@@ -610,7 +610,7 @@ enum PlantedBug {
     },
 
     /** An owner that holds the ghost of a value says that it holds nothing. */
-    EVICT_WITHOUT_A_GHOST(Scenario.ATOMIC_BOUNDED) {
+    EVICT_WITHOUT_A_GHOST(Scenario.BOUNDED) {
         @Override
         Storage inStorage(Storage storage) {
             return withoutTraces(storage, Cell::isGhost);
