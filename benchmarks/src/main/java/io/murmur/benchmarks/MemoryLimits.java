@@ -8,16 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Limits of memory for nodes, as containers have them: a control group for each, whose page cache is full before the node starts. Needs root, and version 1 of Linux's
+ * Limits of memory for nodes, as containers have them: a control group for each, in which another process fills the page cache again and again. Needs root, and version 1 of Linux's
  * control groups.
  */
 final class MemoryLimits implements LocalCluster.Hosts, AutoCloseable {
 
     private static final String CONTROLLER = ":memory:";
 
-    /** Enters the group $1, reads as many MiB as $3 of the file $2, and becomes the rest. */
-    private static final String ENTER =
-            "echo $$ >\"$1/cgroup.procs\" && truncate -s \"$3\"M \"$2\" && cat \"$2\" >/dev/null && shift 3 && exec \"$@\"";
+    /** Enters the group $1, has as many MiB as $3 of the file $2 read there as long as it lives, and becomes the rest. */
+    private static final String ENTER = """
+            set -e
+            echo $$ >"$1/cgroup.procs"
+            truncate -s "$3"M "$2"
+            while kill -0 $$ && cat "$2"; do sleep 10; done >/dev/null 2>&1 &
+            shift 3
+            exec "$@"
+            """;
 
     private final List<Path> groups = new ArrayList<>();
     private final Path folder;
@@ -65,6 +71,10 @@ final class MemoryLimits implements LocalCluster.Hosts, AutoCloseable {
     @Override
     public void close() throws IOException {
         for (Path group : groups) {
+            for (String pid : Files.readAllLines(group.resolve("cgroup.procs"))) {
+                ProcessHandle.of(Long.parseLong(pid))
+                        .ifPresent(reader -> reader.onExit().join());
+            }
             Files.delete(group);
         }
     }

@@ -5,6 +5,7 @@ import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.memory.HeapTrimmer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -107,6 +108,7 @@ final class NodeCommand implements Callable<Integer> {
             spec.commandLine().getErr().println("murmur node: " + e.getMessage());
             return 2;
         }
+        HeapTrimmer.start(() -> node.caches().all().stream().anyMatch(node.caches()::isBounded));
         CountDownLatch stop = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {

@@ -2,6 +2,7 @@ package io.murmur.node.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmur.node.memory.HeapTrimmer;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -166,6 +167,7 @@ public final class LocalCluster implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(inheritedJvmFlags());
+        command.add(HeapTrimmer.JVM_OPTION);
         command.addAll(
                 jvmFlags.stream().map(flag -> flag.replace("%n", name(node))).toList());
         command.add("-cp");
