@@ -735,6 +735,7 @@ function copyLine(copy) {
   const what = !copy.answered ? el("span", {class: "bad"}, `no answer: ${copy.why}`)
     : copy.kind === "none" ? "nothing"
     : copy.kind === "tombstone" ? "deleted"
+    : copy.kind === "evicted" ? "evicted"
     : `${bytes(copy.bytes)}${copy.expires ? `, ${copy.expired ? "expired" : "expires"} ${copy.expires}` : ""}`;
   return el("li", {}, mini(copy.id), el("b", {}, copy.name, copy.role === "owner" ? "" : ` (${copy.role})`),
     el("div", {}, el("div", {class: "what"}, what, copy.answered && !copy.agrees ? el("b", {class: "warn"}, " · older or missing") : ""),
