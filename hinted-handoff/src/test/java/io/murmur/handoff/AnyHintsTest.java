@@ -35,6 +35,7 @@ class AnyHintsTest {
 
     @Test
     @Tag("slow")
+    @Tag("soak")
     void whatWasKeptArrivesWhateverHappensUnderManySeeds() {
         for (long seed = 1_000; seed < 4_000; seed++) {
             new Run(seed, Duration.ofSeconds(1)).live(new Sum());

@@ -19,6 +19,7 @@ class CrashTest {
 
     @Test
     @Tag("slow")
+    @Tag("soak")
     void whatWasAcknowledgedOrSeenSurvivesAnyCrashOfAThousandSeeds() throws IOException {
         live(1_000, 1_000);
     }
@@ -30,6 +31,7 @@ class CrashTest {
 
     @Test
     @Tag("slow")
+    @Tag("soak")
     void nothingThatWasDeletedReturnsUnderManySeeds() throws IOException {
         forget(1_000, 300);
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What takes long. */
 @Tag("slow")
+@Tag("soak")
 class LargeCrowdTest {
 
     private static final Duration LONG = Duration.ofMinutes(5);

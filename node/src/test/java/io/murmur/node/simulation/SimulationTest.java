@@ -40,6 +40,7 @@ class SimulationTest {
 
     @Test
     @Tag("slow")
+    @Tag("soak")
     void everyPromiseHoldsWhileTheRingChangesUnderManySeeds() {
         assertNoneFails("--changes", Memory.changes(PlantedBug.NONE), SEEDS_WITH_CHANGES + 1, 100);
     }
@@ -88,6 +89,7 @@ class SimulationTest {
 
     @Test
     @Tag("slow")
+    @Tag("soak")
     void atomicOperationsAreLinearizableUnderManySeeds() {
         assertNoneFails("--atomic", Memory.atomic(PlantedBug.NONE), 1, 250);
     }
