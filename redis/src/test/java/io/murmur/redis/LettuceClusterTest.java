@@ -1,11 +1,14 @@
 package io.murmur.redis;
 
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.models.partitions.Partitions;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
+import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.protocol.RedisCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,8 +29,21 @@ class LettuceClusterTest extends ClientContract {
                         .adaptiveRefreshTriggersTimeout(Duration.ofMillis(200))
                         .refreshTriggersReconnectAttempts(1)
                         .build())
+                .timeoutOptions(
+                        TimeoutOptions.builder().timeoutSource(new MapTimeout()).build())
                 .nodeFilter(node -> !node.is(RedisClusterNode.NodeFlag.FAIL))
                 .build();
+    }
+
+    /** A refresh that a dying node leaves unanswered holds up all others until it times out ({@code findings/lettuce-refresh-waits-for-a-dead-node.sh}). */
+    private static final class MapTimeout extends TimeoutOptions.TimeoutSource {
+
+        @Override
+        public long getTimeout(RedisCommand<?, ?, ?> command) {
+            boolean isOfRefresh = command.getType().equals(CommandType.CLUSTER)
+                    || command.getType().equals(CommandType.INFO);
+            return Duration.ofSeconds(isOfRefresh ? 3 : 60).toMillis();
+        }
     }
 
     @Override

@@ -88,8 +88,10 @@ final class LostNodes {
      * clients are led away.
      */
     static CompletableFuture<Void> freeze(int node) {
-        Await.until("the clients' sockets are held", HANDING_OVER, () -> heldBeside(node)
-                .containsAll(socketsOfClients(node)));
+        Await.until(
+                "the clients' sockets are held",
+                HANDING_OVER,
+                () -> heldBeside(node).containsAll(socketsOfClients(node)));
         signal("STOP", CLUSTER.process(node));
         return CompletableFuture.runAsync(
                 () -> signal("CONT", CLUSTER.process(node)),
@@ -157,8 +159,12 @@ final class LostNodes {
         step("at first", look);
         int killed = nodes().indexOf(turnedTo.get());
         kill(killed);
-        step("killed", look);
-        restart(killed);
+        try {
+            step("killed", look);
+        } finally {
+            // The tests after one that fails need all nodes.
+            restart(killed);
+        }
         int frozen = nodes().indexOf(turnedTo.get());
         step("restarted", look);
         CompletableFuture<Void> thawed = freeze(frozen);
