@@ -62,6 +62,7 @@ import picocli.CommandLine.Spec;
             CacheableCommand.class,
             MemoryUse.class,
             BoundedLoad.class,
+            FollowerCost.class,
             HitRatio.class,
             EvictionsCommand.class,
             ScaleCommand.class,

@@ -38,14 +38,15 @@ final class BatchCalls<K, V> {
     }
 
     CompletableFuture<Batch<K, V>> getAll(Collection<? extends K> wanted, CallOptions options) {
-        return readAll(wanted, options).thenApply(read -> {
+        return readAll(wanted, options, true).thenApply(read -> {
             Map<K, V> found = new LinkedHashMap<>();
             read.done().forEach((key, one) -> one.value().ifPresent(value -> found.put(key, value)));
             return new Batch<>(found, read.failed());
         });
     }
 
-    CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options) {
+    /** @param isUse see {@link ClientRequest.GetAll#isUse} */
+    CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options, boolean isUse) {
         Map<K, MurmurException> wrong = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
         for (K key : wanted) {
@@ -57,7 +58,7 @@ final class BatchCalls<K, V> {
             PendingCall call = calls.call(
                     chunkKeys.get(0),
                     (id, epoch, deadline, origin) ->
-                            new ClientRequest.GetAll(id, epoch, deadline, chunkKeys, options.wireLevel()),
+                            new ClientRequest.GetAll(id, epoch, deadline, chunkKeys, options.wireLevel(), isUse),
                     false,
                     true,
                     options);

@@ -152,8 +152,8 @@ public final class BlockingCache<K, V> {
      * be among them or not, all others are, once.
      */
     public Iterable<K> keys(CallOptions options) {
-        return () ->
-                new KeyIterator<>(cache::decodedKey, (slot, after) -> await(() -> cache.keys(slot, after, options)));
+        return () -> new KeyIterator<>(
+                cache.codec::decodedKey, (slot, after) -> await(() -> cache.keys(slot, after, options)));
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> call) {

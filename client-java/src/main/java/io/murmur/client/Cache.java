@@ -3,6 +3,7 @@ package io.murmur.client;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Marker;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply;
@@ -28,11 +29,11 @@ public final class Cache<K, V> {
 
     private static final int KEYS_AT_ONCE = 1000;
 
-    private final String name;
+    final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
-    private final CacheCodec<K, V> codec;
-    private final BatchCalls<K, V> batches;
+    final CacheCodec<K, V> codec;
+    final BatchCalls<K, V> batches;
     private final Router router;
     private final Clock clock;
     private final Duration callTimeout;
@@ -91,18 +92,37 @@ public final class Cache<K, V> {
 
     /** Follows all changes to this cache, from a second after the first call for them at the latest. */
     public ChangeFeed<K, V> changes() {
-        return new ChangeFeed<>(this, null);
+        return new ChangeFeed<>(this, ChangePosition.NOW);
     }
 
     /**
-     * Follows all changes to this cache with others of a group, who take turns. A new group is told of all entries that there are first; one that was there before goes on where it
-     * was.
+     * Follows the changes to this cache with the other members of a group, who share the keys. A new group is told of all entries first; one that was there before goes on where it was.
      *
-     * @param group 1 to 64 of a-z A-Z 0-9 . _ -
-     * @throws IllegalArgumentException when no group can have this name
+     * @param group 1 to 64 of a-z A-Z 0-9 . _ -, or an {@link IllegalArgumentException}
      */
     public ChangeFeed<K, V> changes(String group) {
-        return new ChangeFeed<>(this, new FollowerTurn(entries(Codec.bytes()), name, group));
+        return new ChangeFeed<>(this, new GroupMember(this, group));
+    }
+
+    /** Follows all changes after a {@link ChangeFeed#position}, or from {@link ChangeFeed#START}. Any other text is an {@link IllegalArgumentException}. */
+    public ChangeFeed<K, V> changesAfter(String position) {
+        return new ChangeFeed<>(this, ChangePosition.parse(position));
+    }
+
+    /** As {@link #writeBehind(CacheWriter, WriteBehindOptions)}, with {@link WriteBehindOptions#of}. */
+    public WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, Duration maxDelay, int batchSize) {
+        return writeBehind(writer, WriteBehindOptions.of(maxDelay, batchSize));
+    }
+
+    /** Begins to write this cache's values to a database. Throws a {@link MurmurException} when the cache may evict them before, or the cluster does not answer. */
+    public WriteBehind<K, V> writeBehind(CacheWriter<K, V> writer, WriteBehindOptions options) {
+        return new WriteBehind<>(this, writer, options);
+    }
+
+    /** The same cache, with keys and values as the nodes hold them. */
+    Cache<Key, byte[]> stored() {
+        Codec<Key> asTheyAre = Codec.of(Key::bytes, bytes -> new Key(name, bytes));
+        return new Cache<>(name, asTheyAre, Codec.stored(), router, clock, callTimeout);
     }
 
     /** What is stored, be it a value or a {@link Marker}. */
@@ -112,7 +132,7 @@ public final class Cache<K, V> {
 
     /** As {@link #getAll}, with versions and expiries. */
     CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options) {
-        return batches.readAll(wanted, options);
+        return batches.readAll(wanted, options, true);
     }
 
     public CompletableFuture<Optional<V>> get(K key) {
@@ -401,7 +421,7 @@ public final class Cache<K, V> {
         return batches.putAll(entries, options);
     }
 
-    private PendingCall call(Key key, PendingCall.Shape shape, boolean isWrite, boolean isBatch, CallOptions options) {
+    PendingCall call(Key key, PendingCall.Shape shape, boolean isWrite, boolean isBatch, CallOptions options) {
         Duration timeout = options.timeout() == null ? callTimeout : options.timeout();
         long deadline = clock.monotonicNanos() + timeout.toNanos();
         PendingCall call = new PendingCall(key, shape, isWrite, isBatch, deadline);
@@ -414,7 +434,7 @@ public final class Cache<K, V> {
         T of(Result result, @Nullable CallTrace trace);
     }
 
-    private <T> CompletableFuture<T> submit(String operation, Supplier<PendingCall> shaped, Wanted<T> wanted) {
+    <T> CompletableFuture<T> submit(String operation, Supplier<PendingCall> shaped, Wanted<T> wanted) {
         CompletableFuture<T> answer = router.observed(operation, name, new CompletableFuture<>());
         PendingCall call;
         try {
@@ -453,28 +473,6 @@ public final class Cache<K, V> {
                         true,
                         options),
                 (result, trace) -> CacheCodec.keys(result));
-    }
-
-    /** What a follower is told at this position. By way of one node for all followers of the cache, while it is there: it keeps one journal for them. */
-    CompletableFuture<ChangePosition.Step> follow(ChangePosition position) {
-        return submit(
-                "changes",
-                () -> call(
-                        Key.of(name, name),
-                        (id, epoch, deadline, origin) ->
-                                position.request(id, epoch, deadline, name, ClientRequest.MAX_BATCH),
-                        false,
-                        true,
-                        CallOptions.DEFAULT),
-                (result, trace) -> position.take(result));
-    }
-
-    K decodedKey(Key key) {
-        return codec.decodedKey(key);
-    }
-
-    K exactKey(Key key) {
-        return codec.exactKey(key);
     }
 
     /** Whether its client has been closed. */

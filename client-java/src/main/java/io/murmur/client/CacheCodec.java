@@ -3,6 +3,8 @@ package io.murmur.client;
 import io.murmur.kernel.Limits;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Marker;
+import io.murmur.kernel.data.TaggedValue;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientReply.Result;
@@ -28,7 +30,7 @@ final class CacheCodec<K, V> {
         this.name = name;
         this.keys = keys;
         this.values = values;
-        this.seesMarkers = seesMarkers;
+        this.seesMarkers = seesMarkers || values.equals(StoredCodec.INSTANCE);
     }
 
     Key key(K key) {
@@ -162,7 +164,10 @@ final class CacheCodec<K, V> {
         return Codec.decimal().decode(sum);
     }
 
-    private V decoded(byte[] bytes) {
+    V decoded(byte[] bytes) {
+        if (TaggedValue.isCollection(bytes) && !values.equals(StoredCodec.INSTANCE)) {
+            throw badRequest("this key holds a hash, a set or a list, which are for clients of Redis", null);
+        }
         try {
             return Objects.requireNonNull(values.decode(bytes), "null is no value");
         } catch (RuntimeException e) {

@@ -1,20 +1,26 @@
 package io.murmur.client;
 
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.feed.FollowerGroup;
 import io.murmur.kernel.message.ChangePosition;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Of one key it is never told an older state after a newer one. An entry that changes often is told less often than it changes. After a failure some changes are told again. What a cache
  * with a budget evicts is not told by itself.
  *
- * <p>Each call that asks for more says that what came before has been dealt with. Members of a group take turns: one follows, and another goes on where it was when it is closed or has died. Safe from any
+ * <p>Each call that asks for more says that what came before has been dealt with. Members of a group share the keys, and the others go on where one was when it is closed or has died. Safe from any
  * thread; one is told at a time.
  *
  * <pre>{@code
@@ -34,38 +40,29 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  */
-public final class ChangeFeed<K, V> implements Flow.Publisher<EntryChange<K, V>>, AutoCloseable {
+public final class ChangeFeed<K, V>
+        implements Flow.Publisher<EntryChange<K, V>>, Iterable<EntryChange<K, V>>, AutoCloseable {
+
+    /** The position before everything: all entries that there are come first. */
+    public static final String START = ChangePosition.START.toString();
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    private static final Duration PAUSE_OF_OTHERS = Duration.ofMillis(500);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     /** So many keys are known not to have changed since they were told. */
     private static final int MOST_KNOWN = 100_000;
 
     private final Cache<K, V> cache;
-    private final @Nullable FollowerTurn turn;
+    private final FeedCalls calls;
+    private final @Nullable GroupMember member;
+    private final FeedCursors cursors = new FeedCursors();
     private final Map<Key, Told> told = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Key, Told> eldest) {
             return size() > MOST_KNOWN;
         }
     };
-
-    /** So far all has been dealt with. */
-    private ChangePosition settled = ChangePosition.NOW;
-
-    /** So far all has been told. */
-    private ChangePosition position = ChangePosition.NOW;
-
-    /** Keys that have changed since, and are still to be read. */
-    private List<Key> unread = List.of();
-
-    /** Position once they have been. */
-    private ChangePosition behindUnread = ChangePosition.NOW;
-
-    /** Whether it is still to be told that all begins anew. */
-    private boolean startsOver;
 
     /** Held by the subscriber that is told: others wait until it has gone. */
     final Lock telling = new ReentrantLock();
@@ -74,100 +71,153 @@ public final class ChangeFeed<K, V> implements Flow.Publisher<EntryChange<K, V>>
 
     private record Told(@Nullable EntryVersion version, boolean isThere) {}
 
-    /** @param turn null when it has no group, and follows from now on */
-    ChangeFeed(Cache<K, V> cache, @Nullable FollowerTurn turn) {
+    /** Follows all keys alone. */
+    ChangeFeed(Cache<K, V> cache, ChangePosition position) {
         this.cache = cache;
-        this.turn = turn;
+        this.calls = new FeedCalls(cache);
+        this.member = null;
+        cursors.adopt(IntStream.range(0, FollowerGroup.SHARES)
+                .boxed()
+                .collect(Collectors.toMap(share -> share, share -> position)));
+    }
+
+    ChangeFeed(Cache<K, V> cache, GroupMember member) {
+        this.cache = cache;
+        this.calls = new FeedCalls(cache);
+        this.member = member;
     }
 
     /**
      * Returns the next changes, as soon as there are any. What was returned before counts as dealt with.
      *
      * @param atMost how long to wait
-     * @return none when nothing has changed in that time, or another member of the group follows
+     * @return none when none of this follower's keys has changed in that time
      * @throws MurmurException when the cluster did not answer in time; nothing is lost, and the next call goes on
      */
-    public synchronized List<EntryChange<K, V>> next(Duration atMost) {
-        cache.mayBlock();
+    public List<EntryChange<K, V>> next(Duration atMost) {
         if (isClosed) {
             throw new IllegalStateException("this feed of changes is closed");
         }
-        settled = position;
+        return gather(atMost, count -> count > 0);
+    }
+
+    /** As {@link #next}, until there are enough. */
+    synchronized List<EntryChange<K, V>> gather(Duration atMost, IntPredicate isEnough) {
+        cache.mayBlock();
         long endNanos = System.nanoTime() + atMost.toNanos();
-        List<EntryChange<K, V>> changes = List.of();
-        do {
-            if (!hasTurn()) {
-                pause(PAUSE_OF_OTHERS, endNanos);
-                continue;
-            }
-            ChangePosition before = position;
-            changes = step();
+        List<EntryChange<K, V>> changes = new ArrayList<>();
+        boolean isOver = isClosed;
+        while (!isOver) {
             if (changes.isEmpty()) {
-                settled = position;
-                if (!position.isLookingThrough() && position.number() == before.number()) {
+                cursors.settle();
+            }
+            try {
+                saveIfDue(changes.isEmpty());
+                FeedCursors.Cursor cursor = cursors.next();
+                if (cursor == null || !step(cursor, changes)) {
                     pause(PAUSE, endNanos);
                 }
+            } catch (MurmurException e) {
+                if (changes.isEmpty()) {
+                    throw e;
+                }
+                break;
             }
-        } while (changes.isEmpty() && !isClosed && System.nanoTime() - endNanos < 0);
+            isOver = isClosed || isEnough.test(changes.size()) || System.nanoTime() - endNanos >= 0;
+        }
         return changes;
+    }
+
+    /** As {@link #next} for a moment; while the cluster cannot be asked there is nothing new. */
+    List<EntryChange<K, V>> nextIfReachable() {
+        try {
+            return gather(LOOK_AGAIN, count -> count > 0);
+        } catch (MurmurException e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            pause(LOOK_AGAIN, System.nanoTime() + LOOK_AGAIN.toNanos());
+            return List.of();
+        }
     }
 
     /** Saves for the group that all that was returned has been dealt with, at once; else that is done once a second. */
     public synchronized void acknowledge() {
-        settled = position;
-        if (turn != null) {
-            turn.save(settled);
+        cursors.settle();
+        save(false);
+    }
+
+    /** Tells the group that this member is still dealing with what was returned. A member that says nothing for 30 s loses its keys to the others. */
+    public synchronized void heartbeat() {
+        saveIfDue(false);
+    }
+
+    /**
+     * Returns the place behind all that was returned, for {@link Cache#changesAfter}.
+     *
+     * @throws IllegalStateException for a member of a group, whose place the cluster keeps
+     */
+    public synchronized String position() {
+        if (member != null) {
+            throw new IllegalStateException("the cluster keeps the position of a group");
         }
+        return cursors.positions().get(0).toString();
+    }
+
+    /** As {@link #heartbeat}, however short a time ago the last one was. */
+    synchronized void save() {
+        save(false);
+    }
+
+    /** Takes note that all that was returned has been dealt with. */
+    synchronized void settle() {
+        cursors.settle();
     }
 
     /** What was returned last has not been dealt with, and is to be told again. */
     synchronized void giveBack() {
-        position = settled;
-        unread = List.of();
-        startsOver = false;
+        cursors.rewind();
         told.clear();
     }
 
-    private boolean hasTurn() {
-        if (turn == null) {
-            return true;
-        }
-        if (turn.isTaken()) {
-            turn.saveIfDue(settled);
-        }
-        if (turn.isTaken()) {
-            return true;
-        }
-        ChangePosition ofGroup = turn.take();
-        if (ofGroup != null) {
-            position = ofGroup;
-            settled = ofGroup;
-            unread = List.of();
-        }
-        return ofGroup != null;
+    /** Returns whether a key was this follower's at its last {@link #heartbeat}. */
+    synchronized boolean holds(Key key) {
+        return cursors.holds(key);
     }
 
-    private List<EntryChange<K, V>> step() {
-        if (unread.isEmpty()) {
-            ChangePosition.Step step = await(cache.follow(position));
-            startsOver |= step.isAnew();
-            unread = step.keys().stream()
-                    .filter(key -> !LoadLease.isBeside(key.bytes()))
-                    .distinct()
-                    .toList();
-            behindUnread = step.next();
+    private void saveIfDue(boolean balances) {
+        if (member != null && member.isDue(balances)) {
+            save(balances);
         }
-        List<EntryChange<K, V>> changes = new ArrayList<>();
-        if (startsOver) {
+    }
+
+    private void save(boolean balances) {
+        if (member != null && !isClosed && cursors.adopt(member.save(cursors.settled(), balances))) {
             told.clear();
-            changes.add(new EntryChange.StartedOver<>());
         }
-        unread = read(unread, changes);
-        startsOver = false;
-        if (unread.isEmpty()) {
-            position = behindUnread;
+    }
+
+    /** Adds a cursor's next changes, and returns whether more may follow at once. */
+    private boolean step(FeedCursors.Cursor cursor, List<EntryChange<K, V>> changes) {
+        if (cursor.unread.isEmpty()) {
+            ChangePosition.Step step = calls.follow(cursor.position);
+            cursor.unread = step.keysOfEntries();
+            cursor.behindUnread = step.next();
+            if (step.isAnew()) {
+                told.clear();
+                Set<Integer> shares = Set.copyOf(cursor.shares);
+                changes.add(new EntryChange.StartedOver<>(
+                        key -> shares.contains(FollowerGroup.shareOf(cache.codec.key(key)))));
+            }
         }
-        return changes;
+        boolean wereAny = !cursor.unread.isEmpty();
+        if (wereAny) {
+            cursor.unread = read(cursor.unread.stream().filter(cursor::holds).toList(), changes);
+        }
+        if (cursor.unread.isEmpty()) {
+            cursor.position = cursor.behindUnread;
+        }
+        return wereAny || cursor.position.isLookingThrough();
     }
 
     /** Reads keys, and returns those for whose values there was no room in the answers. */
@@ -175,12 +225,12 @@ public final class ChangeFeed<K, V> implements Flow.Publisher<EntryChange<K, V>>
         Map<Key, K> keys = new LinkedHashMap<>();
         for (Key key : wanted) {
             try {
-                keys.put(key, cache.exactKey(key));
+                keys.put(key, cache.codec.exactKey(key));
             } catch (MurmurException e) {
                 changes.add(new EntryChange.Unreadable<>(text(key), e));
             }
         }
-        Batch<K, Read<V>> read = await(cache.readAll(keys.values(), CallOptions.at(ConsistencyLevel.QUORUM)));
+        Batch<K, Read<V>> read = FeedCalls.await(cache.batches.readAll(keys.values(), FeedCalls.QUORUM, false));
         for (MurmurException failure : read.failed().values()) {
             boolean isForWantOfRoom = failure instanceof MurmurException.Overloaded
                     && !read.done().isEmpty();
@@ -224,14 +274,6 @@ public final class ChangeFeed<K, V> implements Flow.Publisher<EntryChange<K, V>>
                 : new EntryChange.Removed<>(key);
     }
 
-    private static <T> T await(CompletableFuture<T> answer) {
-        try {
-            return answer.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof MurmurException named ? named : e;
-        }
-    }
-
     private static void pause(Duration duration, long endNanos) {
         long nanos = Math.min(duration.toNanos(), endNanos - System.nanoTime());
         if (nanos > 0) {
@@ -250,18 +292,41 @@ public final class ChangeFeed<K, V> implements Flow.Publisher<EntryChange<K, V>>
         new FeedSubscription<>(this, subscriber).start();
     }
 
+    /** Returns an iterator that waits for each change, also while the cluster is away, and ends when the feed is closed or its thread is interrupted. In the place of {@link #next}. */
+    @Override
+    public Iterator<EntryChange<K, V>> iterator() {
+        // A former one may have been left in the midst of what it was told.
+        giveBack();
+        return Stream.generate(this::nextIfReachable)
+                .takeWhile(some -> !isClosed() && !Thread.currentThread().isInterrupted())
+                .flatMap(List::stream)
+                .iterator();
+    }
+
+    /**
+     * Closes this feed, and has the cluster forget its group: a later member begins with all entries.
+     *
+     * @throws IllegalStateException while the group has other members
+     */
+    public void forgetGroup() {
+        close();
+        if (member != null) {
+            member.forgetGroup();
+        }
+    }
+
     /** Whether it, or its client, has been closed. */
     boolean isClosed() {
         return isClosed || cache.isClosed();
     }
 
-    /** Leaves the turn to another member of the group. What was returned last counts as dealt with only if {@link #acknowledge} says so. */
+    /** Leaves its keys to the other members of the group. What was returned last counts as dealt with only if {@link #acknowledge} says so. */
     @Override
     public void close() {
         isClosed = true;
         synchronized (this) {
-            if (turn != null && !cache.isClosed()) {
-                turn.end(settled);
+            if (member != null && !cache.isClosed()) {
+                member.leave(cursors.settled());
             }
         }
     }

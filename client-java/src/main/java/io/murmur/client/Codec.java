@@ -24,6 +24,11 @@ public interface Codec<T> {
         return of(bytes -> bytes, bytes -> bytes);
     }
 
+    /** Values as the nodes hold them, also the hashes, sets and lists of Redis clients: for copies from one cache to another. */
+    static Codec<byte[]> stored() {
+        return StoredCodec.INSTANCE;
+    }
+
     /** Text in UTF-8. */
     static Codec<String> string() {
         return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));

@@ -2,6 +2,7 @@ package io.murmur.client;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Change to a cache, as a {@link ChangeFeed} tells it: the state of an entry after its last change, not each step to it. */
 public sealed interface EntryChange<K, V> {
@@ -27,6 +28,8 @@ public sealed interface EntryChange<K, V> {
     /**
      * All entries that there are now follow, as changes: whatever is not among them is gone. So a follower begins, and so it goes on when the cache was cleared, and when it was away for so long that the cluster
      * has forgotten which entries were deleted meanwhile.
+     *
+     * @param keys for which this holds: all, unless the follower shares them with other members of its group
      */
-    record StartedOver<K, V>() implements EntryChange<K, V> {}
+    record StartedOver<K, V>(Predicate<K> keys) implements EntryChange<K, V> {}
 }

@@ -52,7 +52,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
                     isTelling = false;
                     told();
                 } else {
-                    changes = next();
+                    changes = feed.nextIfReachable().iterator();
                 }
             }
             return null;
@@ -63,18 +63,6 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
                 feed.giveBack();
             }
             feed.telling.unlock();
-        }
-    }
-
-    /** While the cluster cannot be asked there is nothing new. */
-    private Iterator<EntryChange<K, V>> next() {
-        try {
-            return feed.next(LOOK_AGAIN).iterator();
-        } catch (MurmurException.BadRequest | MurmurException.Forbidden | MurmurException.NotAuthenticated e) {
-            throw e;
-        } catch (MurmurException e) {
-            pause();
-            return Collections.emptyIterator();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.client;
 
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Marker;
 import io.murmur.kernel.message.ClientReply;
 import java.util.Collections;
 import java.util.Iterator;
@@ -33,7 +34,7 @@ final class KeyIterator<K> implements Iterator<K> {
         while (!page.hasNext() && slot != ClientReply.Keys.NO_SLOT) {
             ClientReply.Keys next = pages.page(slot, after);
             page = next.live().stream()
-                    .filter(key -> !LoadLease.isBeside(key.bytes()))
+                    .filter(key -> !Marker.isBeside(key.bytes()))
                     .iterator();
             slot = next.nextSlot();
             after = next.after();

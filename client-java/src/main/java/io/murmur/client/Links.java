@@ -58,6 +58,10 @@ final class Links {
     /** An owner of the key, in turn, those in the own zone first; else any node. Nodes that are suspect or failed this call come last. */
     @Nullable
     Link choose(PendingCall call, @Nullable Ring known) {
+        Link preferred = call.preferred;
+        if (preferred != null && call.attempts == 0 && preferred.isReady() && !preferred.isRetired()) {
+            return preferred;
+        }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
         turn++;

@@ -1,6 +1,7 @@
 package io.murmur.client;
 
-import java.util.Arrays;
+import io.murmur.kernel.data.Marker;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -10,11 +11,9 @@ final class LoadLease {
     /** It is renewed so many times before it would expire. */
     private static final int RENEWALS = 3;
 
-    private static final byte[] BESIDE = {0, 'l', 'e', 'a', 's', 'e'};
-
     private final Cache<byte[], byte[]> entries;
     private final byte[] name;
-    private final byte[] mark = Marker.lease();
+    private final byte[] mark = Marker.lease(UUID.randomUUID());
     private final LoadingOptions options;
     private volatile long endNanos;
     private volatile boolean isOver;
@@ -28,15 +27,7 @@ final class LoadLease {
 
     /** A lease beside a value that is still there while it is loaded anew. */
     static LoadLease beside(Cache<byte[], byte[]> entries, byte[] key, LoadingOptions options) {
-        byte[] name = Arrays.copyOf(key, key.length + BESIDE.length);
-        System.arraycopy(BESIDE, 0, name, key.length, BESIDE.length);
-        return new LoadLease(entries, name, options);
-    }
-
-    /** Returns whether a key is that of a lease {@link #beside} a value. */
-    static boolean isBeside(byte[] key) {
-        int from = key.length - BESIDE.length;
-        return from >= 0 && Arrays.equals(key, from, key.length, BESIDE, 0, BESIDE.length);
+        return new LoadLease(entries, Marker.beside(key), options);
     }
 
     byte[] name() {

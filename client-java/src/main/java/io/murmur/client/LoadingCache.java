@@ -3,6 +3,7 @@ package io.murmur.client;
 import io.murmur.client.LoadingState.Outcome;
 import io.murmur.client.NearSource.Found;
 import io.murmur.kernel.Clock;
+import io.murmur.kernel.data.Marker;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -191,11 +192,8 @@ public final class LoadingCache<K, V> {
 
     /** A wrong call is wrong as well when the cluster answers. */
     private void throwUnlessAway(MurmurException e) {
-        boolean isAway = !(e instanceof MurmurException.BadRequest
-                || e instanceof MurmurException.Forbidden
-                || e instanceof MurmurException.NotAuthenticated);
         shared.outage.note(e, clock().monotonicNanos());
-        if (!isAway || !options.loadsWhenAway()) {
+        if (!e.isTransient() || !options.loadsWhenAway()) {
             throw e;
         }
         LOG.debug("the cluster is away, and a value is loaded without it", e);
@@ -415,7 +413,7 @@ public final class LoadingCache<K, V> {
             isKept = stored.remove(name, former).applied();
         } else {
             isKept = stored.compareAndSet(
-                            name, former, Marker.ABSENCE, CallOptions.DEFAULT.withTimeToLive(options.absences()))
+                            name, former, Marker.absence(), CallOptions.DEFAULT.withTimeToLive(options.absences()))
                     .applied();
         }
         if (!isKept) {

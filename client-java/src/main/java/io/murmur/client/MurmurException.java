@@ -39,6 +39,11 @@ public abstract sealed class MurmurException extends RuntimeException {
         return Optional.ofNullable(trace);
     }
 
+    /** Returns whether the same call may succeed later: it is not wrong, and its caller has the right to it. */
+    public final boolean isTransient() {
+        return !(this instanceof BadRequest || this instanceof Forbidden || this instanceof NotAuthenticated);
+    }
+
     /** The same failure. */
     final MurmurException with(@Nullable CallTrace itsTrace) {
         trace = itsTrace;

@@ -62,6 +62,10 @@ final class PendingCall {
      */
     boolean isAtomic;
 
+    /** Where the first attempt goes while there is a connection, even when that node has been slow. */
+    @Nullable
+    Link preferred;
+
     /** Where the latest attempt was sent. */
     @Nullable
     Link triedLast;

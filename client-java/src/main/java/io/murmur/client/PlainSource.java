@@ -1,5 +1,6 @@
 package io.murmur.client;
 
+import io.murmur.kernel.data.Marker;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.murmur.client;
 
+import io.murmur.kernel.data.Marker;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ClientReply.Result;
 import java.util.concurrent.CompletableFuture;

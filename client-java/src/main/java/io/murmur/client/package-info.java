@@ -8,6 +8,7 @@
  *   <li>{@link io.murmur.client.Codec}: keys and values to bytes and back.
  *   <li>{@link io.murmur.client.Read}, {@link io.murmur.client.Receipt}, {@link io.murmur.client.Change}, {@link io.murmur.client.Batch}: what calls answer.
  *   <li>{@link io.murmur.client.MurmurException}: how calls fail, and what is known of their effect.
+ *   <li>{@link io.murmur.client.ChangeFeed}: every change to a cache; {@link io.murmur.client.WriteBehind}: a database that gets them.
  * </ul>
  */
 @NullMarked

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Marker;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ClientRequest;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -172,7 +174,7 @@ class LoadingCacheTest {
     @Test
     void aLeaseThatNobodyRenewsEnds() {
         Cache<String, byte[]> bytes = cluster.client().cache("texts", Codec.string(), Codec.bytes());
-        bytes.put("k", Marker.lease(), CallOptions.DEFAULT.withTimeToLive(Duration.ofMillis(100)))
+        bytes.put("k", Marker.lease(UUID.randomUUID()), CallOptions.DEFAULT.withTimeToLive(Duration.ofMillis(100)))
                 .join();
 
         assertThat(loading.get("k")).contains("k1");

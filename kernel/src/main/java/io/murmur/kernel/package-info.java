@@ -19,6 +19,7 @@
  *   <li>{@link io.murmur.kernel.ring}: slots, partitions, members, the ring and its planner.
  *   <li>{@link io.murmur.kernel.message}: everything nodes and clients say to each other.
  *   <li>{@link io.murmur.kernel.wire}: how it is said in bytes.
+ *   <li>{@link io.murmur.kernel.feed}: what followers of a cache keep in it.
  * </ul>
  */
 @NullMarked

@@ -2,7 +2,6 @@ package io.murmur.node;
 
 import io.murmur.engine.Receiver;
 import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.TaggedValue;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
@@ -18,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Receiver that has the {@link CacheAdmin} do what clients want done with whole caches, and hands all else to the engine. */
 final class ClientRequests implements Receiver {
-
-    private static final ClientReply.Result NO_STRING = new ClientReply.Failed(
-            new Failure.BadRequest("this key holds a hash, a set or a list, which are for clients of Redis"));
 
     private final Receiver engine;
     private final CacheAdmin caches;
@@ -61,7 +57,7 @@ final class ClientRequests implements Receiver {
         if (!(request instanceof ClientRequest.ManageCache manage)) {
             engine.call(request, sinceNanos, home, answer -> {
                 answered.accept(request, answer);
-                reply.accept(strings(answer));
+                reply.accept(answer);
             });
             return;
         }
@@ -73,29 +69,6 @@ final class ClientRequests implements Receiver {
         done.whenCompleteAsync(
                 (ignored, failure) -> reply.accept(new ClientReply.One(request.id(), 0, result(manage, failure))),
                 home);
-    }
-
-    /** What is no string would be a riddle to a client that does not speak Redis' protocol. */
-    private static ClientReply strings(ClientReply answer) {
-        return switch (answer) {
-            case ClientReply.One one
-            when isCollection(one.result()) -> new ClientReply.One(one.id(), one.epoch(), NO_STRING, one.trace());
-            case ClientReply.Many many
-            when many.results().stream().anyMatch(ClientRequests::isCollection) ->
-                new ClientReply.Many(
-                        many.id(),
-                        many.epoch(),
-                        many.results().stream()
-                                .map(result -> isCollection(result) ? NO_STRING : result)
-                                .toList());
-            default -> answer;
-        };
-    }
-
-    private static boolean isCollection(ClientReply.Result result) {
-        return result instanceof ClientReply.Value value
-                && value.cell() != null
-                && TaggedValue.kindOf(value.cell().value()) != null;
     }
 
     private static ClientReply.Result result(ClientRequest.ManageCache manage, @Nullable Throwable failure) {

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.MurmurClient;
+import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -188,5 +192,61 @@ class BackupTest {
             assertThat(type(cluster.node("a"), "import", dump.toString(), "--cache", "none"))
                     .isEqualTo(1);
         }
+    }
+
+    @Test
+    void aCacheIsRestoredAsItWasAtAMoment() throws Exception {
+        Instant beforeTheMistake;
+        Instant afterIt;
+        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            redis.say("MSET kept 1 changed 1 deleted 1");
+            follow(cluster.node("a"));
+            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            redis.say("SET changed 2 EX 1000");
+            redis.say("DEL deleted");
+            redis.say("HSET hash a 1");
+            beforeTheMistake = follow(cluster.node("a"));
+            redis.say("FLUSHDB");
+            redis.say("SET changed 3");
+            afterIt = follow(cluster.node("a"));
+        }
+
+        try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d");
+                RespClient redis = new RespClient(cluster.node("d").respPort())) {
+            ToIntFunction<Instant> restore =
+                    moment -> type(cluster.node("d"), "backup", "restore", backups(), "--to", moment.toString());
+            assertThat(restore.applyAsInt(afterIt)).as(err.toString()).isZero();
+            assertThat(redis.say("EXISTS kept hash deleted")).isEqualTo("0");
+            assertThat(redis.say("GET changed")).isEqualTo("\"3\"");
+
+            assertThat(restore.applyAsInt(beforeTheMistake)).as(err.toString()).isZero();
+            assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
+            assertThat(redis.say("TTL changed")).matches("9\\d\\d");
+            assertThat(redis.say("EXISTS deleted")).isEqualTo("0");
+            assertThat(redis.say("HGET hash a")).isEqualTo("\"1\"");
+
+            assertThat(restore.applyAsInt(afterIt.plusSeconds(3600))).isEqualTo(1);
+            assertThat(err.toString()).contains("nothing was restored").contains("say --to ");
+        }
+    }
+
+    /** Runs the command until it has saved all that was written so far, and returns a moment after that. */
+    private Instant follow(Node node) throws Exception {
+        Instant written = Instant.now();
+        Thread command = Thread.ofPlatform().start(() -> type(node, "backup", "follow", backups()));
+        ChangeArchive archive = new BackupFolder(Path.of(backups())).changes("default");
+        try (RespClient redis = new RespClient(node.respPort())) {
+            // Owners report a change within a second.
+            while (archive.last()
+                    .filter(last -> last.completeUntil().isAfter(written.plusSeconds(1)))
+                    .isEmpty()) {
+                assertThat(command.isAlive()).as(err.toString()).isTrue();
+                redis.say("INCR busy");
+            }
+        }
+        command.interrupt();
+        command.join();
+        return Instant.now();
     }
 }

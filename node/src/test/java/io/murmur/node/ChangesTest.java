@@ -1,7 +1,9 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterators;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CallOptions;
@@ -10,18 +12,30 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
+import io.murmur.kernel.Storage;
+import io.murmur.kernel.Uses;
+import io.murmur.kernel.data.ReservedKey;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,9 +130,6 @@ class ChangesTest {
         try (ChangeFeed<String, String> other = cache().changes("group")) {
             try (ChangeFeed<String, String> feed = cache().changes("group")) {
                 follow(feed, first, Map.of("a", "1"));
-                assertThat(other.next(Duration.ofSeconds(1)))
-                        .as("while the first one follows")
-                        .isEmpty();
                 feed.acknowledge();
             }
             put("b", "2");
@@ -286,5 +297,139 @@ class ChangesTest {
                         second -> assertThat(second)
                                 .startsWith(
                                         "{\"change\":\"put\",\"key\":\"a\",\"value\":\"\\\"1\\\"\",\"writtenAt\":\"20"));
+    }
+
+    @Test
+    void membersShareTheKeysAndTheCommandShowsTheirGroup() {
+        Map<String, String> expected = new HashMap<>();
+        try (ChangeFeed<String, String> first = cache().changes("pair")) {
+            try (ChangeFeed<String, String> second = cache().changes("pair")) {
+                first.next(A_MOMENT);
+                Await.until("the second is told of something", () -> {
+                    put("probe-" + System.nanoTime(), "1");
+                    first.next(A_MOMENT);
+                    return !keysIn(second.next(A_MOMENT), "probe").isEmpty();
+                });
+                IntStream.range(0, 100).forEach(i -> put("key-" + i, "1"));
+                Set<String> ofFirst = new HashSet<>();
+                Set<String> ofSecond = new HashSet<>();
+                Await.until("all are told", () -> {
+                    ofFirst.addAll(keysIn(first.next(A_MOMENT), "key"));
+                    ofSecond.addAll(keysIn(second.next(A_MOMENT), "key"));
+                    return ofFirst.size() + ofSecond.size() >= 100
+                            && shown().matches("(?s).*group pair +\\d s behind, members: 2.*");
+                });
+                assertThat(ofFirst).hasSizeBetween(30, 70).doesNotContainAnyElementsOf(ofSecond);
+                assertThatThrownBy(() -> cache().changes("pair").forgetGroup()).hasMessageContaining("has members");
+
+                // The first goes past changes that the second never deals with.
+                IntStream.range(0, 100).forEach(i -> put("key-" + i, "2"));
+                ofFirst.forEach(key -> expected.put(key, "2"));
+                awaitPuts(first, expected);
+                ofSecond.forEach(key -> expected.put(key, "2"));
+            }
+            awaitPuts(first, expected);
+            first.forgetGroup();
+        }
+        assertThat(shown()).contains("replicas").doesNotContain("pair");
+    }
+
+    private static List<String> keysIn(List<EntryChange<String, String>> changes, String prefix) {
+        return changes.stream()
+                .map(change -> change instanceof EntryChange.Put<String, String> put ? put.key() : "")
+                .filter(key -> key.startsWith(prefix))
+                .toList();
+    }
+
+    /** Takes each entry out of the map as it is told, until none is left. */
+    private static void awaitPuts(ChangeFeed<String, String> feed, Map<String, String> missing) {
+        for (EntryChange<String, String> change : feed) {
+            if (change instanceof EntryChange.Put<String, String> put
+                    && missing.remove(put.key(), put.value())
+                    && missing.isEmpty()) {
+                return;
+            }
+        }
+        throw new AssertionError("the feed has ended without " + missing);
+    }
+
+    private String shown() {
+        StringWriter out = new StringWriter();
+        Main.commandLine()
+                .setOut(new PrintWriter(out))
+                .execute(
+                        "cache",
+                        "show",
+                        "followed",
+                        "--http",
+                        "127.0.0.1:" + cluster().node("b").httpPort());
+        return out.toString();
+    }
+
+    @Test
+    void eventsOverHttpGoOnFromTheirIdAtAnotherNode() throws Exception {
+        put("long", "x".repeat(3 << 20));
+        assertThat(Http.get(cluster().node("a"), "/changes/followed").statusCode())
+                .isEqualTo(401);
+        assertThat(events("a", "1.1.1.99999.0.-").statusCode()).isEqualTo(400);
+        String id;
+        try (Stream<String> body = events("a", "start").body()) {
+            Iterator<String> lines = body.iterator();
+            assertThat(next(lines, "data: ")).isEqualTo("{\"change\":\"started-over\"}");
+            assertThat(next(lines, "data: ").length()).isGreaterThan(3 << 20);
+            connected
+                    .get()
+                    .cache("followed", Codec.string(), Codec.bytes())
+                    .blocking()
+                    .put("bytes", new byte[] {-1});
+            assertThat(next(lines, "data: ")).contains("\"key\":\"bytes\",\"valueBase64\":\"/w==\"");
+            id = next(lines, "id: ");
+        }
+        cluster().stop("a");
+        cache().blocking().delete("long", QUORUM);
+
+        try (Stream<String> body = events("b", id).body()) {
+            assertThat(next(body.iterator(), "data: {\"change\":\"removed\",")).isEqualTo("\"key\":\"long\"}");
+        }
+    }
+
+    private HttpResponse<Stream<String>> events(String name, String lastId) throws Exception {
+        Node node = cluster().node(name);
+        return HttpClient.newHttpClient()
+                .send(
+                        Http.request(node, "/changes/followed")
+                                .header("Authorization", "Bearer " + TestCluster.token(node))
+                                .header("Last-Event-ID", lastId)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofLines());
+    }
+
+    /** Returns the rest of the next line that begins so. */
+    private static String next(Iterator<String> lines, String beginning) {
+        return Iterators.find(lines, line -> line.startsWith(beginning)).substring(beginning.length());
+    }
+
+    /** Else each value would get another round, be told for that, and so be used again. */
+    @Test
+    void aFollowerUsesNoValue() {
+        Map<String, String> all = IntStream.range(0, 200).boxed().collect(Collectors.toMap(i -> "key-" + i, i -> "1"));
+        assertThat(cache().blocking()
+                        .putAll(all, CallOptions.at(ConsistencyLevel.ALL))
+                        .failed())
+                .isEmpty();
+        try (ChangeFeed<String, String> feed = cache().changes("group")) {
+            follow(feed, new HashMap<>(), all);
+            assertThat(shown()).containsPattern("reads here +0");
+        }
+        Node node = cluster().node("b");
+        for (int shard = 0; shard < node.shards().size(); shard++) {
+            Storage storage = node.store().shard(shard);
+            CompletableFuture<List<Uses.Used>> used = new CompletableFuture<>();
+            node.shards()
+                    .get(shard)
+                    .loop()
+                    .run(() -> storage.uses().find("followed", Long.MAX_VALUE, 1000, used::complete));
+            assertThat(used.join()).allMatch(one -> ReservedKey.is(one.key()));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.murmur.quorum;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.ReservedKey;
 import io.murmur.kernel.data.TaggedValue;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ClientRequest;
@@ -39,12 +40,13 @@ final class CallLimits {
     }
 
     @Nullable
-    Failure refusal(String cache, AtomicOperation operation) {
+    Failure refusal(AtomicOperation operation) {
+        // Whether there is room for it is known once it is applied.
         return switch (operation) {
-            case AtomicOperation.PutIfAbsent it -> refusal(cache, it.value(), it.timeToLiveMillis());
-            case AtomicOperation.Replace it -> refusal(cache, it.value(), it.timeToLiveMillis());
-            case AtomicOperation.CompareAndSet it -> refusal(cache, it.value(), it.timeToLiveMillis());
-            case AtomicOperation.GetAndPut it -> refusal(cache, it.value(), it.timeToLiveMillis());
+            case AtomicOperation.PutIfAbsent it -> refusal(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.Replace it -> refusal(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.CompareAndSet it -> refusal(it.value(), it.timeToLiveMillis());
+            case AtomicOperation.GetAndPut it -> refusal(it.value(), it.timeToLiveMillis());
             case AtomicOperation.Increment it -> refusal(it.timeToLiveMillis());
             case AtomicOperation.CompareAndRemove ignored -> null;
             case AtomicOperation.GetAndRemove ignored -> null;
@@ -53,19 +55,22 @@ final class CallLimits {
 
     /** What an operation wants is more than is allowed. */
     @Nullable
-    Failure refusal(String cache, ChangeFunction.Step<?> step, Cell.@Nullable Live current) {
+    Failure refusal(Key key, ChangeFunction.Step<?> step, Cell.@Nullable Live current) {
         if (!(step instanceof ChangeFunction.Step.Put<?> put)) {
             return null;
         }
         // What takes no more room than before, as another time to live, is taken by a full cache as well.
         boolean isNoLarger = current != null && put.value().length <= current.value().length;
-        return isNoLarger ? null : refusal(cache, put.value());
+        if (isNoLarger) {
+            return null;
+        }
+        // Followers have to save their place, or they could not make room.
+        return full.contains(key.cache()) && !ReservedKey.is(key)
+                ? new Failure.CacheFull(key.cache())
+                : refusal(put.value());
     }
 
-    private @Nullable Failure refusal(String cache, byte[] value) {
-        if (full.contains(cache)) {
-            return new Failure.CacheFull(cache);
-        }
+    private @Nullable Failure refusal(byte[] value) {
         return value.length <= settings.limits().maxValueBytes()
                 ? null
                 : new Failure.BadRequest("a value of " + value.length + " bytes; at most "
@@ -95,10 +100,14 @@ final class CallLimits {
     /** Of what a client writes itself. */
     @Nullable
     Failure refusal(String cache, byte[] value, long timeToLiveMillis) {
+        return full.contains(cache) ? new Failure.CacheFull(cache) : refusal(value, timeToLiveMillis);
+    }
+
+    private @Nullable Failure refusal(byte[] value, long timeToLiveMillis) {
         if (TaggedValue.isReserved(value) && !TaggedValue.isCollection(value)) {
             return new Failure.BadRequest("a value that begins as those do that are no strings; put a byte before it");
         }
-        Failure refusal = refusal(cache, value);
+        Failure refusal = refusal(value);
         return refusal == null ? refusal(timeToLiveMillis) : refusal;
     }
 

@@ -122,9 +122,7 @@ final class CasBatch {
     private void apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
         Applied<?> one = call.apply(held, wallMillis, nowNanos);
-        Failure refusal = call.isStep()
-                ? null
-                : coordinator.limits.refusal(one.call().track.key.cache(), one.step(), held);
+        Failure refusal = call.isStep() ? null : coordinator.limits.refusal(one.call().track.key, one.step(), held);
         if (refusal != null) {
             waiting.fail(call, refusal);
             return;

@@ -3,10 +3,10 @@ package io.murmur.quorum;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.Slots;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,9 +22,6 @@ final class ChangeJournal implements ChangeTracker.Listener {
 
     /** Who is further behind looks through the cache instead. */
     static final int MOST_CHANGES = 1 << 18;
-
-    /** A write may reach its owners so long after it was made, as when the node that had it was away. */
-    static final Duration LONGEST_WAY = Duration.ofMinutes(10);
 
     /** Of keys in one answer. */
     private static final int MOST_BYTES = 1 << 20;
@@ -154,6 +151,6 @@ final class ChangeJournal implements ChangeTracker.Listener {
     }
 
     private long toldUntil(long heardMillis) {
-        return Math.max(1, Math.min(heardMillis, heardAllMillis) - LONGEST_WAY.toMillis());
+        return Math.max(1, Math.min(heardMillis, heardAllMillis) - ChangePosition.LONGEST_WAY.toMillis());
     }
 }

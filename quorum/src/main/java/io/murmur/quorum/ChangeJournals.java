@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Timers;
@@ -54,8 +55,15 @@ public final class ChangeJournals {
     /** Answers a follower; the first question for a cache begins its journal. */
     public ClientReply.Result answer(ClientRequest.GetChanges asked) {
         String cache = asked.cache();
-        if (caches.get(cache) == null) {
+        CacheSettings settings = caches.get(cache);
+        if (settings == null) {
             return new ClientReply.Failed(Replica.unknownCache(cache));
+        }
+        if (asked.refusesEviction()
+                && caches.isBounded(settings)
+                && settings.budget().eviction().isByUse()) {
+            return new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
+                    + "' may evict a value before it is written behind; set its eviction to ttl or none"));
         }
         Followed one = followed.get(cache);
         if (one == null) {

@@ -186,7 +186,8 @@ final class Coordinator {
         }
         TraceRecorder track =
                 track(Trace.Kind.GET, request.deadlineNanos(), key, level, placement, readTimeoutNanos, caller);
-        PendingRead read = new PendingRead(new ReadCall(this, track, placement, isSampled));
+        boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
+        PendingRead read = new PendingRead(new ReadCall(this, track, placement, isSampled, isUse));
         CasCall<?> before = underway == null ? null : underway.last();
         if (before == null) {
             read.start();
@@ -398,7 +399,7 @@ final class Coordinator {
         CacheSettings cache = settings.caches().get(key.cache());
         Failure refusal = limits.refusal(key, cache, callsUnderWay);
         if (refusal == null) {
-            refusal = limits.refusal(key.cache(), asked.operation());
+            refusal = limits.refusal(asked.operation());
         }
         if (refusal != null || cache == null) {
             fail(caller, refusal, key);

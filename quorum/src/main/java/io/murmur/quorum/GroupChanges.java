@@ -332,7 +332,7 @@ final class GroupChanges {
             Failure refusal = state == null
                     ? null
                     : coordinator.limits.refusal(
-                            entry.getKey().cache(),
+                            entry.getKey(),
                             new ChangeFunction.Step.Put<>(state.value(), state.expiresAtMillis(), true),
                             current.get(entry.getKey()));
             if (refusal != null) {

@@ -4,7 +4,6 @@ import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Digest;
 import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
 import org.jspecify.annotations.Nullable;
@@ -52,12 +51,7 @@ final class LateAnswers implements Pending {
         outstanding |= others;
         for (int place = 0; place < call.placement.size(); place++) {
             if ((others & (1 << place)) != 0) {
-                call.coordinator.requests.ask(
-                        call.track,
-                        call.placement,
-                        place,
-                        new PeerRequest.ReadDigest(id, call.placement.epoch, call.track.deadlineNanos, call.track.key),
-                        Reason.SAMPLE);
+                call.coordinator.requests.ask(call.track, call.placement, place, call.readDigest(id), Reason.SAMPLE);
             }
         }
     }
@@ -122,12 +116,7 @@ final class LateAnswers implements Pending {
             holders |= bit;
         } else if (call.isSampled) {
             outstanding |= bit;
-            call.coordinator.requests.ask(
-                    call.track,
-                    call.placement,
-                    place,
-                    new PeerRequest.Read(id, call.placement.epoch, call.track.deadlineNanos, call.track.key),
-                    Reason.DISAGREEMENT);
+            call.coordinator.requests.ask(call.track, call.placement, place, call.read(id), Reason.DISAGREEMENT);
         }
     }
 

@@ -5,7 +5,6 @@ import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
 import java.time.Duration;
@@ -161,12 +160,7 @@ final class PendingRead implements Pending {
     private void askCell(int place, Reason why) {
         asked |= 1 << place;
         askedForCell |= 1 << place;
-        coordinator.requests.ask(
-                call.track,
-                placement,
-                place,
-                new PeerRequest.Read(id, placement.epoch, call.track.deadlineNanos, call.track.key),
-                why);
+        coordinator.requests.ask(call.track, placement, place, call.read(id), why);
     }
 
     private void askCells(int places, Reason why) {
@@ -179,12 +173,7 @@ final class PendingRead implements Pending {
 
     private void askDigest(int place) {
         asked |= 1 << place;
-        coordinator.requests.ask(
-                call.track,
-                placement,
-                place,
-                new PeerRequest.ReadDigest(id, placement.epoch, call.track.deadlineNanos, call.track.key),
-                call.track.reason());
+        coordinator.requests.ask(call.track, placement, place, call.readDigest(id), call.track.reason());
     }
 
     private void scheduleHedge() {
@@ -444,7 +433,9 @@ final class PendingRead implements Pending {
         }
         call.answer(cell, holders);
         int others = call.isSampled ? coordinator.plans.alive(placement) & ~asked : 0;
-        SharedUses.share(coordinator, call.track.key, cell, placement, asked | others);
+        if (call.isUse) {
+            SharedUses.share(coordinator, call.track.key, cell, placement, asked | others);
+        }
         if ((outstanding | others) != 0) {
             new LateAnswers(call, id, cell, holders | older, outstanding).await(others);
         }

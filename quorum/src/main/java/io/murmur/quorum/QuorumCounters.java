@@ -1,6 +1,7 @@
 package io.murmur.quorum;
 
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.ReservedKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -58,6 +59,9 @@ final class QuorumCounters {
     /** Counts a key that has been read. */
     void read(Key key, boolean isFound) {
         reads++;
+        if (ReservedKey.is(key)) {
+            return;
+        }
         Hits ofCache = hits(key);
         if (ofCache.forecast != null) {
             ofCache.forecast.read(key);

@@ -8,6 +8,7 @@ import io.murmur.kernel.message.ClientReply.Failed;
 import io.murmur.kernel.message.ClientReply.Value;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Reason;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,21 +30,24 @@ final class ReadCall {
 
     /** Whether all owners are compared once it has been answered. */
     final boolean isSampled;
+    /** See {@link io.murmur.kernel.message.ClientRequest.GetAll#isUse}. */
+    final boolean isUse;
 
-    ReadCall(Coordinator coordinator, TraceRecorder track, ReplicaPlan placement, boolean isSampled) {
+    ReadCall(Coordinator coordinator, TraceRecorder track, ReplicaPlan placement, boolean isSampled, boolean isUse) {
         this.coordinator = coordinator;
         this.track = track;
         this.placement = placement;
         this.requirement = placement.requirement(track.level);
         this.nearest = coordinator.plans.nearest(placement);
         this.isSampled = isSampled;
+        this.isUse = isUse;
     }
 
     /** The same call from the beginning, by the ring that is current now. */
     ReadCall again(Reason why) {
         ReplicaPlan now = coordinator.plans.placement(track.key, placement.replicas);
         track.beginAgain(why, now);
-        return new ReadCall(coordinator, track, now, isSampled);
+        return new ReadCall(coordinator, track, now, isSampled, isUse);
     }
 
     /**
@@ -55,6 +59,14 @@ final class ReadCall {
      */
     int replacements(int tried, int counted) {
         return requirement.closer(counted, placement.all() & ~tried, nearest, placement);
+    }
+
+    PeerRequest.Read read(long id) {
+        return new PeerRequest.Read(id, placement.epoch, track.deadlineNanos, track.key, isUse);
+    }
+
+    PeerRequest.ReadDigest readDigest(long id) {
+        return new PeerRequest.ReadDigest(id, placement.epoch, track.deadlineNanos, track.key, isUse);
     }
 
     Timer atDeadline(Runnable task) {
@@ -91,7 +103,9 @@ final class ReadCall {
     }
 
     private void end(Value value) {
-        coordinator.counters.read(track.key, value.cell() != null);
+        if (isUse) {
+            coordinator.counters.read(track.key, value.cell() != null);
+        }
         track.end(value);
     }
 

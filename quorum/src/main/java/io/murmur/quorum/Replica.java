@@ -10,6 +10,7 @@ import io.murmur.kernel.Storage.PromiseOutcome;
 import io.murmur.kernel.Storage.ReadOutcome;
 import io.murmur.kernel.Storage.StorageFault;
 import io.murmur.kernel.Storage.WriteOutcome;
+import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Digest;
@@ -142,15 +143,30 @@ final class Replica {
                 hints.keep(hint.target(), hint.key(), hint.cell(), kept -> reply.accept(kept(id, epoch, kept)));
             }
             case PeerRequest.Read read ->
-                storage.read(
-                        read.key(), outcome -> reply.accept(cell(id, epoch, read.key(), shown(outcome, hasCaughtUp))));
-            case PeerRequest.ReadDigest read ->
-                storage.read(
+                read(
                         read.key(),
+                        read.isUse(),
+                        outcome -> reply.accept(cell(id, epoch, read.key(), shown(outcome, hasCaughtUp))));
+            case PeerRequest.ReadDigest read ->
+                read(
+                        read.key(),
+                        read.isUse(),
                         outcome -> reply.accept(digest(id, epoch, read.key(), shown(outcome, hasCaughtUp))));
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
             case PeerRequest.Accept accept -> accept(accept, epoch, arrivedNanos, reply);
         }
+    }
+
+    private void read(Key key, boolean isUse, Consumer<ReadOutcome> then) {
+        if (isUse) {
+            storage.read(key, then);
+            return;
+        }
+        Uses.Used before = storage.uses().of(key);
+        storage.read(key, outcome -> {
+            storage.uses().set(before);
+            then.accept(outcome);
+        });
     }
 
     /**

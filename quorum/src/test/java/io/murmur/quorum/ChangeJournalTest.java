@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply.ChangedKeys;
 import io.murmur.kernel.message.TrackingMessage.Change;
 import java.time.Duration;
@@ -110,15 +111,15 @@ class ChangeJournalTest {
         journal.hearsAll();
 
         assertThat(journal.since(last.journal(), last.number(), 1).toldUntilMillis())
-                .isEqualTo(heardMillis - ChangeJournal.LONGEST_WAY.toMillis());
+                .isEqualTo(heardMillis - ChangePosition.LONGEST_WAY.toMillis());
         assertThat(ask().toldUntilMillis())
-                .isEqualTo(time.clock(0).wallMillis() - ChangeJournal.LONGEST_WAY.toMillis());
+                .isEqualTo(time.clock(0).wallMillis() - ChangePosition.LONGEST_WAY.toMillis());
 
         long heardAllMillis = time.clock(0).wallMillis();
         time.pass(Duration.ofMinutes(30));
         assertThat(ask().toldUntilMillis())
                 .as("while an owner is not heard of")
-                .isEqualTo(heardAllMillis - ChangeJournal.LONGEST_WAY.toMillis());
+                .isEqualTo(heardAllMillis - ChangePosition.LONGEST_WAY.toMillis());
     }
 
     /** It reads the cache from then on, and what is in the journal already it would not be told of again. */

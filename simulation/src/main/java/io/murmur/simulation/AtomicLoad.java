@@ -49,6 +49,7 @@ final class AtomicLoad implements Load {
     private final AtomicMix mix;
     private final Map<Key, List<RegisterOperation>> history = new LinkedHashMap<>();
     private final List<AtomicClient> clients = new ArrayList<>();
+    private final List<Follower> followers = new ArrayList<>();
 
     AtomicLoad(Place place) {
         this.place = place;
@@ -74,6 +75,7 @@ final class AtomicLoad implements Load {
         for (int number = 1; number <= clientCount; number++) {
             start("client-" + number, new Calls(number, calls / clientCount, place.world().stream()));
         }
+        followers.addAll(Follower.startAll(place, keys));
     }
 
     @Override
@@ -110,6 +112,7 @@ final class AtomicLoad implements Load {
                 violations.add(new Violation("atomic operations are linearizable", Names.text(key) + ": " + verdict));
             }
         });
+        followers.forEach(follower -> violations.addAll(follower.end()));
         return violations;
     }
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class Follower {
     private final List<Key> keys;
     private final Supplier<List<NodeId>> nodes;
     private final RandomGenerator random;
+    private final boolean areValuesEvicted;
     private final Map<Key, ClientReply.Value> told = new HashMap<>();
     private final List<Violation> violations = new ArrayList<>();
     private ChangePosition position;
@@ -57,25 +59,28 @@ final class Follower {
     private boolean isComparing;
     private boolean isOver;
 
-    /** @param keys of any cache */
-    Follower(
-            World world,
-            NodeId id,
-            String cache,
-            List<Key> keys,
-            Supplier<List<NodeId>> nodes,
-            RandomGenerator random) {
-        this.world = world;
+    private Follower(Load.Place place, NodeId id, String cache, List<Key> keys) {
+        this.world = place.world();
+        this.random = world.stream();
         this.environment = world.addClient(id, "follower of " + cache, this::receive);
         this.cache = cache;
         this.keys = keys.stream().filter(key -> key.cache().equals(cache)).toList();
-        this.nodes = nodes;
-        this.random = random;
+        this.nodes = place.coordinators();
+        this.areValuesEvicted = place.settings().areValuesEvicted();
         this.position = ChangePosition.START;
     }
 
-    void start() {
-        environment.timers().after(PAUSE, this::ask);
+    /** Starts one for each cache, in a run that has followers. */
+    static List<Follower> startAll(Load.Place place, List<Key> keys) {
+        List<Follower> all = new ArrayList<>();
+        if (place.settings().areChangesFollowed()) {
+            for (String cache : new TreeSet<>(ClusterScenario.CACHES.keySet())) {
+                Follower follower = new Follower(place, Topology.idOf("=", all.size() + 1), cache, keys);
+                follower.environment.timers().after(PAUSE, follower::ask);
+                all.add(follower);
+            }
+        }
+        return all;
     }
 
     private void ask() {
@@ -94,7 +99,7 @@ final class Follower {
                         unread.isEmpty()
                                 ? position.request(lastId, world.ringEpoch(), deadlineNanos, cache, MOST_KEYS)
                                 : new ClientRequest.GetAll(
-                                        lastId, world.ringEpoch(), deadlineNanos, unread, Level.QUORUM));
+                                        lastId, world.ringEpoch(), deadlineNanos, unread, Level.QUORUM, false));
         patience = environment.timers().after(PATIENCE, this::askAnother);
     }
 
@@ -178,7 +183,8 @@ final class Follower {
     private void compare(Key key, ClientReply.@Nullable Value known, ClientReply.Value held) {
         Object mine = known == null || known.cell() == null ? "nothing" : known.cell();
         Object theirs = held.cell() == null ? "nothing" : held.cell();
-        if (!mine.equals(theirs)) {
+        boolean mayBeEvicted = areValuesEvicted && held.cell() == null;
+        if (!mine.equals(theirs) && !mayBeEvicted) {
             violations.add(new Violation(
                     "a follower is told of every change", key + " holds " + theirs + ", and it was told of " + mine));
         }

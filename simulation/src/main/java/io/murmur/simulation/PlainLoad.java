@@ -68,20 +68,7 @@ final class PlainLoad implements Load {
             keptReads = new KeptReads(world, workload.keys(), place.coordinators(), history, world.stream());
             keptReads.start();
         }
-        if (place.settings().areChangesFollowed()) {
-            for (String cache :
-                    ClusterScenario.CACHES.keySet().stream().sorted().toList()) {
-                Follower follower = new Follower(
-                        place.world(),
-                        Topology.idOf("=", followers.size() + 1),
-                        cache,
-                        workload.keys(),
-                        place.coordinators(),
-                        place.world().stream());
-                followers.add(follower);
-                follower.start();
-            }
-        }
+        followers.addAll(Follower.startAll(place, workload.keys()));
     }
 
     private void startCrowd() {

@@ -47,7 +47,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
     /**
      * Starts one. Returns when it serves.
      *
-     * @param settings of the node's configuration, as {@code Map.of("caches.users.ttl", "10m")}
+     * @param settings of the node's configuration, as {@code Map.of("limits.max-value-bytes", "64KiB")}
      */
     public static EmbeddedMurmur start(Map<String, String> settings) {
         try {

@@ -3,10 +3,14 @@ package io.murmur.kernel.message;
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Marker;
 import io.murmur.kernel.message.ClientReply.ChangedKeys;
 import io.murmur.kernel.message.ClientReply.Keys;
+import io.murmur.kernel.ring.Slots;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,9 @@ public record ChangePosition(
         @Nullable Key after,
         long sinceMillis) {
 
+    /** A write may reach its owners so long after it was made, as when the node that had it was away. */
+    public static final Duration LONGEST_WAY = Duration.ofMinutes(10);
+
     private static final long FROM_NOW = -1;
 
     /** Of a follower that is told of what changes from now on. */
@@ -44,6 +51,8 @@ public record ChangePosition(
     public static final ChangePosition START = reading(0, 0, 0);
 
     private static final String NO_KEY = "-";
+    private static final Pattern TEXT =
+            Pattern.compile("-?\\d{1,19}\\.\\d{1,18}\\.(-1|\\d{1,15})\\.(-1|\\d{1,5})\\.\\d{1,15}\\..+");
 
     private static ChangePosition reading(long journal, long number, long toldUntilMillis) {
         return new ChangePosition(journal, number, toldUntilMillis, Keys.NO_SLOT, null, 0);
@@ -56,7 +65,16 @@ public record ChangePosition(
      * @param keys that have changed, each perhaps more than once, to be read at QUORUM
      * @param next its position once it has dealt with them
      */
-    public record Step(boolean isAnew, List<Key> keys, ChangePosition next) {}
+    public record Step(boolean isAnew, List<Key> keys, ChangePosition next) {
+
+        /** Returns the keys that applications know, each once. */
+        public List<Key> keysOfEntries() {
+            return keys.stream()
+                    .filter(key -> !Marker.isBeside(key.bytes()))
+                    .distinct()
+                    .toList();
+        }
+    }
 
     /** Returns what is to be asked next. */
     public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int most) {
@@ -69,6 +87,23 @@ public record ChangePosition(
     /** Returns whether it has to look through the cache, and more will follow at once. */
     public boolean isLookingThrough() {
         return slot != Keys.NO_SLOT;
+    }
+
+    /** Returns until when the follower was told of all that has reached its owners, in milliseconds since the Unix epoch; 0 while it has not been told of all entries. */
+    public long heardUntilMillis() {
+        long certain = isLookingThrough() ? sinceMillis : toldUntilMillis;
+        return certain <= 0 ? 0 : certain + LONGEST_WAY.toMillis();
+    }
+
+    /** Returns that of two positions from which a follower misses nothing that it would be told from the other; null when neither is known to be so. */
+    public @Nullable ChangePosition earlier(ChangePosition other) {
+        if (equals(other)) {
+            return this;
+        }
+        if (journal == 0 || journal != other.journal || isLookingThrough() || other.isLookingThrough()) {
+            return null;
+        }
+        return number <= other.number ? this : other;
     }
 
     /** Takes the answer to the request. */
@@ -135,7 +170,7 @@ public record ChangePosition(
      */
     public static ChangePosition parse(String text) {
         String[] parts = text.split("\\.", 6);
-        if (parts.length < 6) {
+        if (!TEXT.matcher(text).matches() || Integer.parseInt(parts[3]) >= Slots.COUNT) {
             throw new IllegalArgumentException("not a position in the changes to a cache: '" + text + "'");
         }
         int colon = parts[5].lastIndexOf(':');

@@ -89,18 +89,28 @@ public sealed interface ClientRequest extends Message.Request {
         }
     }
 
-    /** Each key on its own: there is no snapshot over several keys. At most {@link #MAX_BATCH} keys. */
+    /**
+     * Each key on its own: there is no snapshot over several keys. At most {@link #MAX_BATCH} keys.
+     *
+     * @param isUse false for the reads of followers, at QUORUM: these are neither hits nor misses, and keep no value from being evicted
+     */
     record GetAll(
             long id,
             long epoch,
             long deadlineNanos,
             List<Key> keys,
-            @Nullable Level level) implements ClientRequest {
+            @Nullable Level level,
+            boolean isUse) implements ClientRequest {
+
+        /** One that is a use. */
+        public GetAll(long id, long epoch, long deadlineNanos, List<Key> keys, @Nullable Level level) {
+            this(id, epoch, deadlineNanos, keys, level, true);
+        }
 
         /** Returns the same request for the keys at these places. */
         public GetAll part(List<Integer> places) {
             return new GetAll(
-                    id, epoch, deadlineNanos, places.stream().map(keys::get).toList(), level);
+                    id, epoch, deadlineNanos, places.stream().map(keys::get).toList(), level, isUse);
         }
     }
 
@@ -245,9 +255,24 @@ public sealed interface ClientRequest extends Message.Request {
      * @param journal as the last answer had it; 0 to begin with
      * @param number as the last answer had it; 0 to begin with
      * @param most so many keys, 1 to {@link #MAX_BATCH}
+     * @param refusesEviction whether it fails as a bad request when the cache may evict values that never expire
      */
-    record GetChanges(long id, long epoch, long deadlineNanos, String cache, long journal, long number, int most)
-            implements ClientRequest {}
+    record GetChanges(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            String cache,
+            long journal,
+            long number,
+            int most,
+            boolean refusesEviction)
+            implements ClientRequest {
+
+        /** Asks whatever the cache evicts. */
+        public GetChanges(long id, long epoch, long deadlineNanos, String cache, long journal, long number, int most) {
+            this(id, epoch, deadlineNanos, cache, journal, number, most, false);
+        }
+    }
 
     /** The most settings that can be said of a cache. */
     int MAX_SETTINGS = 32;

@@ -41,10 +41,22 @@ public sealed interface PeerRequest extends Message.Request {
     record Hint(long id, long epoch, long deadlineNanos, NodeId target, Key key, Cell cell) implements PeerRequest {}
 
     /** Answer with the cell. */
-    record Read(long id, long epoch, long deadlineNanos, Key key) implements PeerRequest {}
+    record Read(long id, long epoch, long deadlineNanos, Key key, boolean isUse) implements PeerRequest {
+
+        /** One that {@linkplain ClientRequest.GetAll#isUse is a use}. */
+        public Read(long id, long epoch, long deadlineNanos, Key key) {
+            this(id, epoch, deadlineNanos, key, true);
+        }
+    }
 
     /** Answer with the cell's digest (Cassandra's digest read): the cell itself is coming from another owner. */
-    record ReadDigest(long id, long epoch, long deadlineNanos, Key key) implements PeerRequest {}
+    record ReadDigest(long id, long epoch, long deadlineNanos, Key key, boolean isUse) implements PeerRequest {
+
+        /** One that {@linkplain ClientRequest.GetAll#isUse is a use}. */
+        public ReadDigest(long id, long epoch, long deadlineNanos, Key key) {
+            this(id, epoch, deadlineNanos, key, true);
+        }
+    }
 
     /**
      * Promise, durably, to accept no cell of a lesser ballot, and answer with the cell held then (CASPaxos, first phase). A ballot is the

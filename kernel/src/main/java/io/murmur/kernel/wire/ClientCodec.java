@@ -78,6 +78,7 @@ final class ClientCodec {
                 CellCodec.writeKey(out, key);
             }
             FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.isUse());
         } else if (request instanceof ClientRequest.PutAll m) {
             header.writeRequest(out, PUT_ALL, m);
             out.writeCount(m.entries().size(), ClientRequest.MAX_BATCH);
@@ -115,6 +116,7 @@ final class ClientCodec {
             out.writeLong(m.journal());
             out.writeVarint(m.number());
             out.writeCount(m.most(), ClientRequest.MAX_BATCH);
+            FieldCodec.writeBoolean(out, m.refusesEviction());
         } else if (request instanceof ClientRequest.Change m) {
             header.writeRequest(out, CHANGE, m);
             CellCodec.writeKey(out, m.key());
@@ -179,7 +181,8 @@ final class ClientCodec {
                 for (int i = 0; i < count; i++) {
                     keys.add(CellCodec.readKey(in));
                 }
-                yield new ClientRequest.GetAll(id, epoch, deadline, List.copyOf(keys), FieldCodec.readLevel(in));
+                yield new ClientRequest.GetAll(
+                        id, epoch, deadline, List.copyOf(keys), FieldCodec.readLevel(in), in.readBoolean());
             }
             case PUT_ALL -> {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
@@ -228,7 +231,8 @@ final class ClientCodec {
                         CellCodec.readCache(in),
                         in.readLong(),
                         in.readVarint(),
-                        in.readCount(ClientRequest.MAX_BATCH));
+                        in.readCount(ClientRequest.MAX_BATCH),
+                        in.readBoolean());
             case CHANGE ->
                 new ClientRequest.Change(
                         id,

@@ -55,9 +55,11 @@ final class PeerCodec {
         } else if (request instanceof PeerRequest.Read m) {
             header.writeRequest(out, READ, m);
             CellCodec.writeKey(out, m.key());
+            FieldCodec.writeBoolean(out, m.isUse());
         } else if (request instanceof PeerRequest.ReadDigest m) {
             header.writeRequest(out, READ_DIGEST, m);
             CellCodec.writeKey(out, m.key());
+            FieldCodec.writeBoolean(out, m.isUse());
         } else if (request instanceof PeerRequest.Prepare m) {
             header.writeRequest(out, PREPARE, m);
             CellCodec.writeKey(out, m.key());
@@ -131,8 +133,9 @@ final class PeerCodec {
             case HINT ->
                 new PeerRequest.Hint(
                         id, epoch, deadline, CellCodec.readNode(in), CellCodec.readKey(in), CellCodec.readCell(in));
-            case READ -> new PeerRequest.Read(id, epoch, deadline, CellCodec.readKey(in));
-            case READ_DIGEST -> new PeerRequest.ReadDigest(id, epoch, deadline, CellCodec.readKey(in));
+            case READ -> new PeerRequest.Read(id, epoch, deadline, CellCodec.readKey(in), in.readBoolean());
+            case READ_DIGEST ->
+                new PeerRequest.ReadDigest(id, epoch, deadline, CellCodec.readKey(in), in.readBoolean());
             case PREPARE ->
                 new PeerRequest.Prepare(
                         id,

@@ -131,7 +131,13 @@ final class Messages {
                         .as(ClientRequest.Delete::new));
         kinds.put(
                 ClientRequest.GetAll.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys().list().ofMaxSize(5), levels())
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys().list().ofMaxSize(5),
+                                levels(),
+                                Arbitraries.of(false, true))
                         .as(ClientRequest.GetAll::new));
         Arbitrary<List<ClientRequest.Entry>> entries = Combinators.combine(keys(), values())
                 .as(ClientRequest.Entry::new)
@@ -188,7 +194,8 @@ final class Messages {
                                 keys().map(Key::cache),
                                 longs(),
                                 millis(),
-                                Arbitraries.integers().between(1, ClientRequest.MAX_BATCH))
+                                Arbitraries.integers().between(1, ClientRequest.MAX_BATCH),
+                                Arbitraries.of(false, true))
                         .as(ClientRequest.GetChanges::new));
         kinds.put(
                 ClientRequest.Change.class,
@@ -224,10 +231,12 @@ final class Messages {
                         .as(PeerRequest.Hint::new));
         kinds.put(
                 PeerRequest.Read.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys()).as(PeerRequest.Read::new));
+                Combinators.combine(longs(), longs(), deadlines(), keys(), Arbitraries.of(false, true))
+                        .as(PeerRequest.Read::new));
         kinds.put(
                 PeerRequest.ReadDigest.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys()).as(PeerRequest.ReadDigest::new));
+                Combinators.combine(longs(), longs(), deadlines(), keys(), Arbitraries.of(false, true))
+                        .as(PeerRequest.ReadDigest::new));
         kinds.put(
                 PeerReply.WriteReply.class,
                 Combinators.combine(longs(), longs(), versions().injectNull(0.5))

@@ -7,6 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.storage.SavedFile;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,11 +23,32 @@ import java.util.regex.Pattern;
  * @param name the moment, in UTC: all that was acknowledged before is in it
  * @param files of the tables of all nodes, by the names that they have in the backups' folder; data and facts of a table in turn
  * @param caches with their settings, as the page {@code /caches} has them
+ * @param spread so long after its moment all nodes had made their snapshots
  */
-public record Backup(String name, String cluster, List<SavedFile> files, ArrayNode caches, BackupOwners owners) {
+public record Backup(
+        String name, String cluster, List<SavedFile> files, ArrayNode caches, BackupOwners owners, Duration spread) {
 
     /** What a file is called: its node's id, its checksum, and its name there. */
     private static final Pattern FILE = Pattern.compile("(.+)-[0-9a-f]{8}-[^-]+");
+
+    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
+                    "yyyy-MM-dd'T'HH-mm-ss-SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    /** Returns the name of a backup that begins at this moment. Names sort as their moments do. */
+    public static String nameAt(Instant moment) {
+        return NAME.format(moment);
+    }
+
+    /** Returns whether it has nothing that was written after a moment. */
+    public boolean isWhollyBefore(Instant other) {
+        return !moment().plus(spread).isAfter(other);
+    }
+
+    /** Returns when it began. */
+    public Instant moment() {
+        return NAME.parse(name, Instant::from);
+    }
 
     /** Returns the name that a node's file has in a backups' folder. A node that came back without its data may use a name again. */
     public static String nameOf(String node, int checksum, String file) {
@@ -53,6 +78,7 @@ public record Backup(String name, String cluster, List<SavedFile> files, ArrayNo
     ObjectNode toJson() {
         ObjectNode json =
                 JsonNodeFactory.instance.objectNode().put("backup", name).put("cluster", cluster);
+        json.put("spreadMillis", spread.toMillis());
         json.set("caches", caches);
         json.set("owners", owners.toJson());
         ArrayNode lines = json.putArray("files");
@@ -79,6 +105,7 @@ public record Backup(String name, String cluster, List<SavedFile> files, ArrayNo
                 json.path("cluster").asText(),
                 files,
                 caches,
-                BackupOwners.of(json.path("owners")));
+                BackupOwners.of(json.path("owners")),
+                Duration.ofMillis(json.path("spreadMillis").asLong()));
     }
 }

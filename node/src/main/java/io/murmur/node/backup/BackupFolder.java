@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,34 +20,65 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folder with backups: {@code tables} has the files of all of them, each once, and {@code backups} a list for each. Tables never change, so the next backup
+ * Folder with backups: {@code tables} has the files of all of them, each once, {@code backups} a list for each, and {@code changes} what has happened between them. Tables never change, so the next backup
  * fetches only what is new. All of it blocks.
  */
 public final class BackupFolder {
 
     private static final String SUFFIX = ".json";
+    private static final String OF_CACHE = "cache-";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path tables;
     private final Path lists;
+    private final Path changes;
 
     public BackupFolder(Path root) {
         this.tables = root.resolve("tables");
         this.lists = root.resolve("backups");
+        this.changes = root.resolve("changes");
+    }
+
+    /** Returns the changes that are kept of a cache; there may be none. */
+    public ChangeArchive changes(String cache) {
+        return new ChangeArchive(changes.resolve(OF_CACHE + cache), cache);
+    }
+
+    /** Returns the changes of all caches of which there are any. */
+    public List<ChangeArchive> changes() throws IOException {
+        return namesIn(changes).stream()
+                .filter(name -> name.startsWith(OF_CACHE))
+                .map(name -> changes(name.substring(OF_CACHE.length())))
+                .toList();
+    }
+
+    /** Returns what a folder has, sorted; nothing when it is not there. */
+    static List<String> namesIn(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    /** Returns the last backup from before a moment; throws when there is none. */
+    public Backup lastUntil(Instant moment) throws IOException {
+        for (String name : names().reversed()) {
+            Backup backup = read(name);
+            if (backup.isWhollyBefore(moment)) {
+                return backup;
+            }
+        }
+        throw new IOException("there is no backup from before " + moment + "; see ./murmur backup list");
     }
 
     /** Returns the names of all backups, the oldest first. */
     public List<String> names() throws IOException {
-        if (!Files.isDirectory(lists)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(lists)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(SUFFIX))
-                    .map(name -> name.substring(0, name.length() - SUFFIX.length()))
-                    .sorted()
-                    .toList();
-        }
+        return namesIn(lists).stream()
+                .filter(name -> name.endsWith(SUFFIX))
+                .map(name -> name.substring(0, name.length() - SUFFIX.length()))
+                .toList();
     }
 
     /**
@@ -75,7 +107,8 @@ public final class BackupFolder {
         finish(part, lists.resolve(backup.name() + SUFFIX));
     }
 
-    private static void finish(Path part, Path whole) throws IOException {
+    /** Gives a file its name once it is on the disk. */
+    static void finish(Path part, Path whole) throws IOException {
         try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
@@ -139,6 +172,12 @@ public final class BackupFolder {
         for (SavedFile file : removed.files()) {
             if (!needed.contains(file.name()) && Files.deleteIfExists(tables.resolve(file.name()))) {
                 free += file.bytes();
+            }
+        }
+        if (!names().isEmpty()) {
+            Instant oldest = read(names().getFirst()).moment();
+            for (ChangeArchive archive : changes()) {
+                free += archive.removeBefore(oldest);
             }
         }
         return free;

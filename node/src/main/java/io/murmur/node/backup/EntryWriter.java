@@ -5,16 +5,19 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.Receipt;
 import io.murmur.kernel.data.Cell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writer of many entries to a cluster, some hundred of them at a time. For one thread; blocks. */
@@ -28,7 +31,7 @@ public final class EntryWriter {
     private static final int BYTES_OF_ONE = UNDER_WAY_BYTES / UNDER_WAY;
 
     /** Nobody waits for a single one, and a node may be away for a moment. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final CallOptions PATIENT = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30));
 
     private final MurmurClient client;
     private final Map<String, Cache<byte[], byte[]>> caches = new HashMap<>();
@@ -52,20 +55,33 @@ public final class EntryWriter {
     public void write(String cache, byte[] key, byte[] value, long expiresAtMillis)
             throws IOException, InterruptedException {
         long left = expiresAtMillis - System.currentTimeMillis();
-        if (left <= 0) {
-            return;
+        if (left > 0) {
+            CallOptions options = expiresAtMillis == Cell.NEVER
+                    ? PATIENT.withoutExpiry()
+                    : PATIENT.withTimeToLive(Duration.ofMillis(left));
+            send(cache, key, value.length, to -> to.put(key, value, options));
         }
-        CallOptions options = CallOptions.DEFAULT.withTimeout(PATIENCE);
-        int permits = Math.min(UNDER_WAY, 1 + value.length / BYTES_OF_ONE);
+    }
+
+    /** As {@link #write}, over an older value: a key is deleted when it has no value, or one that has expired. */
+    void replace(String cache, byte[] key, byte @Nullable [] value, long expiresAtMillis)
+            throws IOException, InterruptedException {
+        long before = written;
+        if (value != null) {
+            write(cache, key, value, expiresAtMillis);
+        }
+        if (written == before) {
+            send(cache, key, 0, from -> from.delete(key, PATIENT));
+        }
+    }
+
+    private void send(
+            String cache, byte[] key, int bytes, Function<Cache<byte[], byte[]>, CompletableFuture<Receipt>> call)
+            throws IOException, InterruptedException {
+        int permits = Math.min(UNDER_WAY, 1 + bytes / BYTES_OF_ONE);
         free.acquire(permits);
         check();
-        caches.computeIfAbsent(cache, name -> client.cache(name, Codec.bytes(), Codec.bytes()))
-                .put(
-                        key,
-                        value,
-                        expiresAtMillis == Cell.NEVER
-                                ? options.withoutExpiry()
-                                : options.withTimeToLive(Duration.ofMillis(left)))
+        call.apply(caches.computeIfAbsent(cache, name -> client.cache(name, Codec.bytes(), Codec.bytes())))
                 .whenComplete((receipt, thrown) -> {
                     if (cause(thrown) instanceof MurmurException.BadRequest why) {
                         refuse(key, String.valueOf(why.getMessage()));

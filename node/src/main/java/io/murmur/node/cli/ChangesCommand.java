@@ -1,19 +1,17 @@
 package io.murmur.node.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.node.http.pages.ChangeJson;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -41,8 +40,6 @@ final class ChangesCommand implements Callable<Integer> {
 
     private static final Duration LONGEST_END = Duration.ofSeconds(5);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -59,7 +56,7 @@ final class ChangesCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "whose position the cluster keeps; of those who name the same one follows at a time")
+            description = "whose position the cluster keeps; those who name the same one share the keys")
     private @Nullable String group;
 
     @Option(
@@ -69,6 +66,9 @@ final class ChangesCommand implements Callable<Integer> {
             description = "end after so many changes, at least")
     private long most;
 
+    @Option(names = "--forget", description = "have the cluster forget the group, and print no changes")
+    private boolean forgets;
+
     private volatile boolean isEnding;
 
     @Override
@@ -76,7 +76,8 @@ final class ChangesCommand implements Callable<Integer> {
         CountDownLatch hasEnded = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(hasEnded)));
         try (MurmurClient client = connection.client(LOOK_AGAIN)) {
-            return follow(client.cache(cache, Codec.string(), Codec.string()));
+            Cache<byte[], byte[]> all = client.cache(cache, Codec.bytes(), Codec.stored());
+            return forgets ? forget(all) : follow(all);
         } finally {
             hasEnded.countDown();
         }
@@ -96,11 +97,23 @@ final class ChangesCommand implements Callable<Integer> {
         }
     }
 
-    private int follow(Cache<String, String> all) {
+    private int forget(Cache<byte[], byte[]> all) throws IOException {
+        if (group == null) {
+            throw new ParameterException(spec.commandLine(), "--forget needs --group NAME");
+        }
+        try {
+            all.changes(group).forgetGroup();
+            return 0;
+        } catch (IllegalStateException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private int follow(Cache<byte[], byte[]> all) {
         PrintWriter out = spec.commandLine().getOut();
-        try (ChangeFeed<String, String> changes = group == null ? all.changes() : all.changes(group)) {
+        try (ChangeFeed<byte[], byte[]> changes = group == null ? all.changes() : all.changes(group)) {
             for (long told = 0; told < most && !isEnding; ) {
-                List<EntryChange<String, String>> some = next(changes);
+                List<EntryChange<byte[], byte[]>> some = next(changes);
                 some.forEach(change -> out.println(line(change)));
                 told += some.size();
                 // Whoever reads the lines may have ended.
@@ -114,42 +127,28 @@ final class ChangesCommand implements Callable<Integer> {
     }
 
     /** A cluster that cannot be asked is waited for. */
-    private List<EntryChange<String, String>> next(ChangeFeed<String, String> changes) {
+    private List<EntryChange<byte[], byte[]>> next(ChangeFeed<byte[], byte[]> changes) {
         try {
             return changes.next(LOOK_AGAIN);
-        } catch (MurmurException.BadRequest | MurmurException.Forbidden | MurmurException.NotAuthenticated e) {
-            throw e;
         } catch (MurmurException e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
             spec.commandLine().getErr().println("murmur changes: goes on when this is over: " + e.getMessage());
             return List.of();
         }
     }
 
-    private static String line(EntryChange<String, String> change) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        switch (change) {
-            case EntryChange.Put<String, String> put -> {
-                line.put("change", "put");
-                line.put("key", put.key());
-                line.put("value", put.value());
-                line.put("writtenAt", put.version().writtenAt().toString());
-                put.expiresAt().ifPresent(expiry -> line.put("expiresAt", expiry.toString()));
-            }
-            case EntryChange.Removed<String, String> removed -> {
-                line.put("change", "removed");
-                line.put("key", removed.key());
-            }
-            case EntryChange.Unreadable<String, String> unreadable -> {
-                line.put("change", "unreadable");
-                line.put("key", unreadable.key());
-                line.put("why", unreadable.why().getMessage());
-            }
-            case EntryChange.StartedOver<String, String> ignored -> line.put("change", "started-over");
-        }
-        try {
-            return JSON.writeValueAsString(line);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("text is always JSON", e);
-        }
+    private static String line(EntryChange<byte[], byte[]> change) {
+        return switch (change) {
+            case EntryChange.Put<byte[], byte[]> put ->
+                ChangeJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
+            case EntryChange.Removed<byte[], byte[]> removed -> ChangeJson.removed(removed.key());
+            case EntryChange.Unreadable<byte[], byte[]> odd ->
+                ChangeJson.unreadable(
+                        odd.key().getBytes(StandardCharsets.UTF_8),
+                        String.valueOf(odd.why().getMessage()));
+            case EntryChange.StartedOver<byte[], byte[]> ignored -> ChangeJson.startedOver();
+        };
     }
 }

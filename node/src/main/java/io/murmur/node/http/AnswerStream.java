@@ -9,6 +9,13 @@ public interface AnswerStream {
      */
     void send(String text);
 
+    /**
+     * Sends text of any length, for a sender that waits for the reader.
+     *
+     * @param then run on the HTTP loop once the text has left; never when this is closed before
+     */
+    void send(String text, Runnable then);
+
     /** Runs when it is closed by whichever side: on the HTTP loop, or at once here when it is closed already. */
     void onClose(Runnable then);
 

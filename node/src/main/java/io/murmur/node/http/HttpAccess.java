@@ -66,7 +66,7 @@ public class HttpAccess {
     void check(Route.Need need, HttpHeaders headers, InetSocketAddress remote, Consumer<@Nullable Response> then) {
         boolean isChange = need == Route.Need.CHANGE;
         Credentials shown = security == null ? null : credentials(headers);
-        if (need == Route.Need.NOTHING || (security == null && !isChange)) {
+        if (need == Route.Need.NOTHING || (security == null && need == Route.Need.READ)) {
             then.accept(null);
         } else if (showsToken(headers)) {
             then.accept(isChange ? otherOrigin(headers) : null);
@@ -128,7 +128,7 @@ public class HttpAccess {
     private Response unauthorized(HttpHeaders headers, @Nullable String reason) {
         String what = headers.contains(HttpHeaderNames.AUTHORIZATION)
                 ? "this is not the token"
-                : security == null ? "a change needs the token" : "this node asks for the token";
+                : security == null ? "a page with values or a change needs the token" : "this node asks for the token";
         return Response.error(
                         HttpResponseStatus.UNAUTHORIZED,
                         (reason == null ? what : reason)

@@ -24,6 +24,8 @@ public record Route(HttpMethod method, String path, Need need, Set<String> param
         NOTHING,
         /** What reading needs. */
         READ,
+        /** The token, as for a change: the page shows values. */
+        VALUES,
         /** What changing something needs. */
         CHANGE
     }

@@ -36,6 +36,11 @@ public final class Routes {
         return add(new Route(HttpMethod.GET, path, Route.Need.NOTHING, Set.of(parameters), page));
     }
 
+    /** A page that shows values. */
+    public Routes getValues(String path, Page page, String... parameters) {
+        return add(new Route(HttpMethod.GET, path, Route.Need.VALUES, Set.of(parameters), page));
+    }
+
     /** A change. */
     public Routes post(String path, Page page, String... parameters) {
         return add(new Route(HttpMethod.POST, path, Route.Need.CHANGE, Set.of(parameters), page));

@@ -37,11 +37,18 @@ final class StreamedAnswer implements AnswerStream {
         if (waits > bounds.unreadBytes()) {
             connection.onLoop(() -> connection.drop("it does not read: " + waits + " bytes wait for it"));
         } else {
-            connection.onLoop(() -> write(bytes));
+            connection.onLoop(() -> write(bytes, () -> {}));
         }
     }
 
-    private void write(byte[] bytes) {
+    @Override
+    public void send(String text, Runnable then) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        unread.addAndGet(bytes.length);
+        connection.onLoop(() -> write(bytes, () -> channel.eventLoop().execute(then)));
+    }
+
+    private void write(byte[] bytes, Runnable then) {
         if (!connection.isStreaming()) {
             return;
         }
@@ -55,6 +62,9 @@ final class StreamedAnswer implements AnswerStream {
                         limit.end();
                         if (left > 0) {
                             mindTheReader();
+                        }
+                        if (written.isSuccess()) {
+                            then.run();
                         }
                     }
                 });

@@ -9,6 +9,7 @@ import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.storage.SavedFile;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,7 @@ class BackupOwnersTest {
         JsonNode cache =
                 JsonNodeFactory.instance.objectNode().put("name", "sessions").put("replicas", 1);
         Backup backup = new Backup(
-                "now", "murmur", List.of(), JsonNodeFactory.instance.arrayNode().add(cache), owners());
+                "now", "murmur", List.of(), JsonNodeFactory.instance.arrayNode().add(cache), owners(), Duration.ZERO);
         Key key = ClearMark.key("sessions", 0, 1);
         SavedFile ofFirst = new SavedFile(Backup.nameOf("1-a", 7, "12.mapdb"), 1, 7);
         SavedFile ofSecond = new SavedFile(Backup.nameOf("1-b", -7, "12.mapdb"), 1, -7);

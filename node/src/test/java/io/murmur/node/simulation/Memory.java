@@ -68,15 +68,12 @@ enum Memory {
     }
 
     private ScenarioSettings scenario() {
+        return scenario(false);
+    }
+
+    private ScenarioSettings scenario(boolean isFollowed) {
         return new ScenarioSettings(
-                looseShare,
-                Duration.ofSeconds(3),
-                purgeAfter,
-                true,
-                true,
-                eviction,
-                this == KEPT,
-                this == FOLLOWED || this == FOLLOWED_BRIEFLY);
+                looseShare, Duration.ofSeconds(3), purgeAfter, true, true, eviction, this == KEPT, isFollowed);
     }
 
     static Memory of(long seed) {
@@ -144,12 +141,18 @@ enum Memory {
     }
 
     /** The ring changes in every fifth seed. */
-    static Seeds.Scenario followed(PlantedBug bug) {
+    static Seeds.Scenario followed(PlantedBug bug, boolean isAtomic, boolean isBounded) {
         return (seed, transcript) -> {
-            Memory memory = seed % 3 == 0 ? FOLLOWED_BRIEFLY : FOLLOWED;
+            Memory memory = isBounded ? evicting(seed) : seed % 3 == 0 ? FOLLOWED_BRIEFLY : FOLLOWED;
+            ScenarioSettings settings = memory.scenario(true);
+            if (isAtomic) {
+                return seed % 5 == 0
+                        ? AtomicScenario.run(seed, settings, MurmurProcess.changing(bug, memory), transcript)
+                        : AtomicScenario.run(seed, settings, MurmurProcess.with(bug, memory), transcript);
+            }
             return seed % 5 == 0
-                    ? ChangeScenario.run(seed, memory.scenario(), MurmurProcess.changing(bug, memory), transcript)
-                    : ClusterScenario.run(seed, memory.scenario(), MurmurProcess.with(bug, memory), transcript);
+                    ? ChangeScenario.run(seed, settings, MurmurProcess.changing(bug, memory), transcript)
+                    : ClusterScenario.run(seed, settings, MurmurProcess.with(bug, memory), transcript);
         };
     }
 

@@ -808,7 +808,7 @@ enum PlantedBug {
                 case BOUNDED -> Memory.bounded(bug);
                 case ATOMIC_BOUNDED -> Memory.atomicBounded(bug);
                 case KEPT -> Memory.kept(bug);
-                case FOLLOWED -> Memory.followed(bug);
+                case FOLLOWED -> Memory.followed(bug, false, false);
                 case IDENTITY -> (seed, transcript) -> IdentityScenario.run(seed, bug, transcript);
             };
         }

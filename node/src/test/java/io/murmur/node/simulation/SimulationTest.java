@@ -78,7 +78,11 @@ class SimulationTest {
 
     @Test
     void whoFollowsACacheIsToldOfEveryChange() {
-        assertNoneFails("--followed", Memory.followed(PlantedBug.NONE), 1, SEEDS_OF_FOLLOWERS);
+        assertNoneFails("--followed", Memory.followed(PlantedBug.NONE, false, false), 1, SEEDS_OF_FOLLOWERS);
+        assertNoneFails(
+                "--followed --atomic", Memory.followed(PlantedBug.NONE, true, false), 1, SEEDS_OF_FOLLOWERS / 2);
+        assertNoneFails(
+                "--followed --bounded", Memory.followed(PlantedBug.NONE, false, true), 1, SEEDS_OF_FOLLOWERS / 2);
     }
 
     /** {@code ./murmur simulate --atomic 5000} for more. */

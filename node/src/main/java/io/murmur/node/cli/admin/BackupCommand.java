@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
         description = "Make, list, check, restore and remove backups of a whole cluster.",
         subcommands = {
             BackupCreateCommand.class,
+            BackupFollowCommand.class,
             BackupListCommand.class,
             BackupVerifyCommand.class,
             BackupRestoreCommand.class,

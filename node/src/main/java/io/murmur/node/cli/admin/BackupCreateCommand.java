@@ -10,12 +10,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -40,10 +37,6 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example: ./murmur backup create /backups/shop"})
 final class BackupCreateCommand implements Callable<Integer> {
 
-    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
-                    "yyyy-MM-dd'T'HH-mm-ss-SSS'Z'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
-
     private static final Duration KEEP_EVERY = Duration.ofSeconds(20);
 
     @Spec
@@ -64,12 +57,14 @@ final class BackupCreateCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         BackupFolder backups = folder.open();
-        String name = NAME.format(Instant.now());
+        Instant moment = Instant.now();
+        String name = Backup.nameAt(moment);
         ClusterPage cluster = node.cluster();
         ArrayNode caches = (ArrayNode) node.caches().path("caches");
         List<Snapshot> snapshots = new ArrayList<>();
         try {
             Map<String, String> missing = makeAll(cluster, snapshots);
+            Duration spread = Duration.between(moment, Instant.now());
             BackupOwners owners = BackupOwners.ofRing(node.ring());
             checkOwners(owners, caches, cluster, missing);
             missing.forEach((member, why) -> out.println("without " + member + ": " + why));
@@ -81,7 +76,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                     files.add(fetch(backups, snapshot, line, fetched, snapshots));
                 }
             }
-            Backup backup = new Backup(name, cluster.cluster(), files, caches, owners);
+            Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, spread);
             backups.write(backup);
             out.println(name + ": " + snapshots.size() + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
                     + TextTable.bytes(fetched[0]) + " were fetched");

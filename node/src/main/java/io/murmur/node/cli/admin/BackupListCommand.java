@@ -2,6 +2,7 @@ package io.murmur.node.cli.admin;
 
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.ChangeArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -35,6 +36,11 @@ final class BackupListCommand implements Callable<Integer> {
                     name, backup.cluster(), Integer.toString(backup.caches().size()), TextTable.bytes(backup.bytes()));
         }
         table.print(out);
+        for (ChangeArchive archive : backups.changes()) {
+            archive.last()
+                    .ifPresent(last -> out.println(
+                            "changes of cache '" + archive.cache() + "' were saved until " + last.savedAt()));
+        }
         out.flush();
         return 0;
     }

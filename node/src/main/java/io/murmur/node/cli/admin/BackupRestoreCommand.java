@@ -6,15 +6,20 @@ import io.murmur.client.MurmurClient;
 import io.murmur.kernel.data.Cell;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.backup.EntryWriter;
 import io.murmur.quorum.SavedValue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,15 +55,27 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(names = "--cache", paramLabel = "NAME", description = "this cache alone (default: all)")
     private @Nullable String cache;
 
+    @Option(
+            names = "--to",
+            paramLabel = "MOMENT",
+            description =
+                    "as it was then, such as 2026-12-24T18:30:00Z: the last backup before, and what backup follow has saved since")
+    private @Nullable OffsetDateTime moment;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         BackupFolder backups = folder.open();
-        Backup backup = backups.read(name);
+        Backup backup = moment == null || name != null ? backups.read(name) : backups.lastUntil(moment.toInstant());
         List<Path> damaged = backups.damaged(backup);
         if (!damaged.isEmpty()) {
             throw new IOException("nothing was restored: " + damaged + " are damaged or missing; take another backup");
         }
+        List<ChangeArchive.Replay> replays = moment == null ? List.of() : replays(backups, backup, moment.toInstant());
+        Set<String> startedOver = replays.stream()
+                .filter(ChangeArchive.Replay::startsOver)
+                .map(ChangeArchive.Replay::cache)
+                .collect(Collectors.toSet());
         makeCaches(backup);
         long[] written = {0};
         @Nullable String[] refusals = {null};
@@ -66,7 +83,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
             EntryWriter writer = new EntryWriter(client);
             backups.read(backup, tables -> {
                 tables.each(entry -> {
-                    if (cache != null && !cache.equals(entry.key().cache())) {
+                    if (!isWanted(entry.key().cache())
+                            || startedOver.contains(entry.key().cache())) {
                         return;
                     }
                     Cell.Live value = SavedValue.of(entry.key(), entry.cell(), tables::get);
@@ -74,16 +92,46 @@ final class BackupRestoreCommand implements Callable<Integer> {
                         writer.write(entry.key().cache(), entry.key().bytes(), value.value(), value.expiresAtMillis());
                     }
                 });
+                for (ChangeArchive.Replay replay : replays) {
+                    replay.writeTo(writer);
+                }
                 written[0] = writer.finish();
                 refusals[0] = writer.refusals();
             });
         }
         out.println(backup.name() + ": " + written[0] + " entries were written");
+        replays.forEach(replay ->
+                out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()));
         out.flush();
         if (refusals[0] != null) {
             throw new IOException(refusals[0]);
         }
         return 0;
+    }
+
+    private boolean isWanted(String named) {
+        return cache == null || cache.equals(named);
+    }
+
+    private List<ChangeArchive.Replay> replays(BackupFolder backups, Backup backup, Instant until) throws IOException {
+        if (!backup.isWhollyBefore(until)) {
+            throw new IOException("backup " + backup.name() + " is from after " + until + "; leave out --backup");
+        }
+        List<String> saved = backup.caches().findValuesAsText("name");
+        List<ChangeArchive.Replay> replays = new ArrayList<>();
+        for (String named : saved) {
+            if (isWanted(named)) {
+                replays.add(backups.changes(named).between(backup.moment(), until));
+            }
+        }
+        for (ChangeArchive archive : backups.changes()) {
+            if (isWanted(archive.cache()) && !saved.contains(archive.cache())) {
+                spec.commandLine()
+                        .getErr()
+                        .println("cache '" + archive.cache() + "' is left out: it is not in backup " + backup.name());
+            }
+        }
+        return replays;
     }
 
     private void makeCaches(Backup backup) throws IOException, InterruptedException {
@@ -96,7 +144,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         for (JsonNode saved : backup.caches()) {
             String named = saved.path("name").asText();
             isKnown |= named.equals(cache);
-            if ((cache == null || cache.equals(named)) && !there.contains(named)) {
+            if (isWanted(named) && !there.contains(named)) {
                 node.changeCache(creation(saved, replicas));
             }
         }

@@ -2,9 +2,11 @@ package io.murmur.node.cli.admin;
 
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.ChangeArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Spec;
         name = "verify",
         mixinStandardHelpOptions = true,
         description =
-                "Read all files of a backup, and name those that are damaged or missing; then the exit code is 1.",
+                "Read all files of a backup and of the changes, and name those that are damaged or missing; then the exit code is 1.",
         footer = {"", "Example: ./murmur backup verify /backups/shop"})
 final class BackupVerifyCommand implements Callable<Integer> {
 
@@ -41,7 +43,12 @@ final class BackupVerifyCommand implements Callable<Integer> {
         damaged.forEach(file -> out.println(file + " is damaged or missing"));
         out.println(backup.name() + ": " + (backup.files().size() - damaged.size()) + " of "
                 + backup.files().size() + " files are as they were written");
+        List<String> faults = new ArrayList<>();
+        for (ChangeArchive archive : backups.changes()) {
+            faults.addAll(archive.faults());
+        }
+        faults.forEach(out::println);
         out.flush();
-        return damaged.isEmpty() ? 0 : 1;
+        return damaged.isEmpty() && faults.isEmpty() ? 0 : 1;
     }
 }

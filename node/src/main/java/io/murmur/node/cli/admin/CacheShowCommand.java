@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "show",
         mixinStandardHelpOptions = true,
-        description = "Show a cache's settings, and how it is used, as one node sees it.",
+        description =
+                "Show a cache's settings, how it is used at one node, and how far its groups of followers are behind.",
         footer = {"", "Example: ./murmur cache show sessions"})
 final class CacheShowCommand implements Callable<Integer> {
 

@@ -37,8 +37,24 @@ final class CacheTable {
         table.row("hits", reads == 0 ? "-" : percent((double) hits / reads));
         table.row("hits with half", forecast(cache, "hitRatioWithHalf"));
         table.row("hits with twice", forecast(cache, "hitRatioWithTwice"));
+        addFollowers(cache, table);
         table.print(out);
         out.flush();
+    }
+
+    private static void addFollowers(JsonNode cache, TextTable table) {
+        if (cache.has("followersUnknown")) {
+            table.row("groups", "unknown: " + cache.path("followersUnknown").asText());
+        }
+        for (JsonNode group : cache.path("groups")) {
+            JsonNode behind = group.path("behindSeconds");
+            table.row(
+                    "group " + group.path("name").asText(),
+                    (behind.isNumber() ? behind.asLong() + " s behind" : "not through all entries yet") + ", members: "
+                            + group.path("members"));
+        }
+        cache.path("setAside")
+                .forEach(one -> table.row("set aside", one.path("key") + ", tries: " + one.path("tries")));
     }
 
     private static String bound(JsonNode cache, String name) {

@@ -51,13 +51,21 @@ final class CachePages implements Pages {
     }
 
     private void one(PageRequest request, HttpAnswer answer) throws HttpRefusal {
-        answer.when(one(RepairRequest.cache(node.caches(), request.variable("cache"))));
+        CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
+        answer.when(line(cache)
+                .thenCombine(
+                        FollowersJson.of(node, cache.name()),
+                        (line, followers) -> Response.json(line.setAll(followers))));
     }
 
     private CompletableFuture<Response> one(CacheSettings cache) {
+        return line(cache).thenApply(Response::json);
+    }
+
+    private CompletableFuture<ObjectNode> line(CacheSettings cache) {
         return EngineShard.cacheUses(node.shards())
-                .thenApply(uses -> Response.json(
-                        CacheJson.line(node.caches(), cache, uses.getOrDefault(cache.name(), CacheUse.NONE))));
+                .thenApply(
+                        uses -> CacheJson.line(node.caches(), cache, uses.getOrDefault(cache.name(), CacheUse.NONE)));
     }
 
     private void change(PageRequest request, HttpAnswer answer) throws HttpRefusal {

@@ -15,6 +15,7 @@ public final class NodePages {
                 .add(new HealthPages(node))
                 .add(new ClusterPages(node))
                 .add(new CachePages(node))
+                .add(new FeedPages(node))
                 .add(new RepairPages(node))
                 .add(new BackupPages(node))
                 .add(new RequestPages(node))

@@ -1,0 +1,41 @@
+package io.murmur.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.kernel.message.ChangePosition;
+import io.murmur.kernel.message.ClientReply;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class FeedCursorsTest {
+
+    private final FeedCursors cursors = new FeedCursors();
+
+    private static ChangePosition at(long journal, long number) {
+        return new ChangePosition(journal, number, 1000, ClientReply.Keys.NO_SLOT, null, 0);
+    }
+
+    @Test
+    void sharesInOneJournalGoOnTogetherFromTheEarliestPlace() {
+        cursors.adopt(Map.of(0, at(1, 9)));
+        cursors.adopt(Map.of(0, at(1, 9), 1, at(1, 5), 2, at(1, 7)));
+        assertThat(cursors.positions()).containsExactly(at(1, 5));
+    }
+
+    @Test
+    void placesThatCannotBeComparedStayApart() {
+        Map<Integer, ChangePosition> shares = Map.of(
+                0, at(1, 9), 1, at(2, 5), 2, new ChangePosition(1, 20, 1000, 64, null, 500), 3, ChangePosition.START);
+        cursors.adopt(shares);
+        assertThat(cursors.settled()).isEqualTo(shares);
+    }
+
+    @Test
+    void whatIsToldAndNotDealtWithIsNotSettledByAnotherShare() {
+        cursors.adopt(Map.of(0, at(1, 2)));
+        Objects.requireNonNull(cursors.next()).position = at(1, 9);
+        cursors.adopt(Map.of(0, at(1, 2), 1, at(1, 5)));
+        assertThat(cursors.settled()).isEqualTo(Map.of(0, at(1, 2), 1, at(1, 5)));
+    }
+}

@@ -1,0 +1,40 @@
+package io.murmur.node.http.pages;
+
+import io.murmur.kernel.Level;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.node.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+
+/** Calls that a page makes through its node, as a client would. They complete on the HTTP loop. */
+final class PageCalls {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private PageCalls() {}
+
+    /**
+     * Returns the result for each key of a request, or one for all.
+     *
+     * @param request made of its deadline
+     */
+    static CompletableFuture<List<ClientReply.Result>> call(Node node, LongFunction<ClientRequest> request) {
+        CompletableFuture<ClientReply> reply = new CompletableFuture<>();
+        long now = node.clock().monotonicNanos();
+        node.engine().call(request.apply(now + TIMEOUT.toNanos()), now, node.httpLoop(), reply::complete);
+        return reply.thenApplyAsync(
+                answer -> answer instanceof ClientReply.Many many
+                        ? many.results()
+                        : List.of(((ClientReply.One) answer).result()),
+                node.httpLoop());
+    }
+
+    /** Reads keys at QUORUM. */
+    static CompletableFuture<List<ClientReply.Result>> read(Node node, List<Key> keys) {
+        return call(node, deadline -> new ClientRequest.GetAll(0, 0, deadline, keys, Level.QUORUM, false));
+    }
+}
