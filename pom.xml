@@ -47,6 +47,8 @@
     <module>spring-boot-starter</module>
     <module>examples/spring-boot</module>
     <module>examples/spring-boot-3</module>
+    <module>examples/write-behind</module>
+    <module>kafka-connect</module>
     <module>bom</module>
     <module>benchmarks/driver</module>
     <module>benchmarks</module>
@@ -63,9 +65,11 @@
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <axe-core.version>4.11.1</axe-core.version>
     <byte-buddy.version>1.18.15</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <debezium.version>3.7.1.Final</debezium.version>
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <endive.version>1.0.0</endive.version>
     <elsa.version>3.0.0-M5</elsa.version>
@@ -89,6 +93,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <junit4.version>4.13.2</junit4.version>
+    <kafka.version>4.4.0</kafka.version>
     <kotlin.version>1.9.25</kotlin.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.5.38</logback.version>
@@ -100,6 +105,7 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.14</postgresql.version>
     <redis-authx.version>0.2.0</redis-authx.version>
     <redisson.version>4.8.0</redisson.version>
     <selenium.version>4.52.0</selenium.version>
@@ -118,6 +124,8 @@
     <test.groups/>
     <test.excludedGroups>slow | browser | docker | redis | peers</test.excludedGroups>
     <test.jvmArgs/>
+    <!-- Tests, and the nodes that they start, end before the optimizing JIT has paid off. -Dtest.jit= runs them with it. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <!-- Processes that share a module's test classes. The groups below measure or kill, and have the machine for themselves. -->
     <test.forks>2</test.forks>
   </properties>
@@ -531,10 +539,10 @@
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
               <!-- The compiler ends before the optimizing JIT has paid off. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:ReservedCodeCacheSize=256m</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:ReservedCodeCacheSize=256m</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
@@ -564,7 +572,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jvmArgs}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.jvmArgs}</argLine>
             <enableAssertions>true</enableAssertions>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
@@ -717,6 +725,18 @@
         <test.excludedGroups/>
         <test.forks>1</test.forks>
       </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests tagged integrations: with processes of Kafka, Debezium and PostgreSQL. On demand, because of all the libraries that these bring. -->
+      <id>integrations</id>
+      <properties>
+        <test.groups>integrations</test.groups>
+        <test.excludedGroups/>
+        <test.forks>1</test.forks>
+      </properties>
+      <modules>
+        <module>integrations</module>
+      </modules>
     </profile>
     <profile>
       <!-- Caches that Murmur is compared with by "./murmur bench peers": only on demand, because they bring a hundred megabytes of libraries. Of the

@@ -52,15 +52,25 @@ final class ZoneCluster implements AutoCloseable {
     /** A node that has yet to be started, named after its zone: a1, a2, ... */
     NodeContainer make(String zone, int number, Map<String, String> settings) {
         Map<String, String> environment = new TreeMap<>(Map.of(
-                "MURMUR_ZONE", zone,
-                "MURMUR_SEEDS", SEEDS,
-                "MURMUR_INITIAL_NODES", "6",
-                "MURMUR_STORAGE_ROW_CACHE_BYTES", "32MiB",
-                "MURMUR_STORAGE_MEMTABLE_BYTES", "16MiB",
-                "MURMUR_SHARDS", "1",
+                "MURMUR_ZONE",
+                zone,
+                "MURMUR_SEEDS",
+                SEEDS,
+                "MURMUR_INITIAL_NODES",
+                "6",
+                "MURMUR_STORAGE_ROW_CACHE_BYTES",
+                "32MiB",
+                "MURMUR_STORAGE_MEMTABLE_BYTES",
+                "16MiB",
+                "MURMUR_SHARDS",
+                "1",
+                "MURMUR_JAVA_OPTIONS",
+                "-XX:TieredStopAtLevel=1",
                 // All nodes share two cores: that they wait for one another is no fault.
-                "MURMUR_TIMEOUTS_READ", "4s",
-                "MURMUR_TIMEOUTS_WRITE", "4s"));
+                "MURMUR_TIMEOUTS_READ",
+                "4s",
+                "MURMUR_TIMEOUTS_WRITE",
+                "4s"));
         environment.putAll(settings);
         String name = zone.substring("zone-".length()) + number;
         NodeContainer node =

@@ -1,0 +1,156 @@
+package io.murmur.integrations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.murmur.client.Batch;
+import io.murmur.client.BlockingCache;
+import io.murmur.client.CacheOptions;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
+import io.murmur.examples.scores.Game;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The example of write-behind while its database is away: in each round a node is killed, and twice the application is. For ten minutes at full load: {@code -Drounds=10 -Dseconds=60
+ * -Drate=5000}.
+ */
+@Tag("integrations")
+class DatabaseAwayTest {
+
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final int SECONDS = Integer.getInteger("seconds", 4);
+    private static final int RATE = Integer.getInteger("rate", 300);
+    private static final int NODES = 3;
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final String ROWS = "SELECT player, score FROM scores";
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void afterwardsEveryRowHasTheLastValueOfTheCache() throws Exception {
+        Files.deleteIfExists(Programs.log("game"));
+        try (Postgres database = new Postgres();
+                LocalCluster cluster =
+                        new LocalCluster(Path.of("target", "nodes"), 7601, NODES, NODES, List.of(), List.of("-Xmx1g"));
+                Programs programs = new Programs();
+                MurmurClient client = start(cluster)) {
+            database.execute("CREATE TABLE scores (player text PRIMARY KEY, score bigint NOT NULL CHECK (score >= 0))");
+            client.createCache("scores", CacheOptions.DEFAULT.withoutEviction()).join();
+            BlockingCache<String, String> cache =
+                    client.cache("scores", Codec.string(), Codec.string()).blocking();
+            Process game = play(programs, cluster, RATE);
+            await().atMost(PATIENCE).until(() -> database.rows(ROWS).size() > RATE);
+            Map<String, String> before = database.rows(ROWS);
+
+            database.stop();
+            long start = System.nanoTime();
+            long first = counted(1);
+            cache.put("cheat", "-1");
+            for (int round = 1; round <= ROUNDS; round++) {
+                cluster.kill(round % NODES);
+                awaitWrites(counted(1) + RATE);
+                cluster.start(round % NODES);
+                cluster.awaitReady(round % NODES);
+                if (round == ROUNDS / 3 || round == 2 * ROUNDS / 3) {
+                    Programs.kill(game);
+                    game = play(programs, cluster, RATE);
+                }
+                awaitWrites(first + (long) round * SECONDS * RATE);
+            }
+            System.out.printf(
+                    "away for %d s: %d writes, %d failed%n", secondsSince(start), counted(1) - first, counted(2));
+            game.destroy();
+            game.waitFor();
+            Map<String, String> last = scores(cache);
+            assertThat(Maps.difference(before, last).entriesOnlyOnRight()).hasSizeGreaterThan(RATE);
+
+            database.start();
+            start = System.nanoTime();
+            play(programs, cluster, 0);
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofSeconds(2))
+                    .untilAsserted(() -> assertThat(
+                                    Sets.symmetricDifference(database.rows(ROWS).entrySet(), last.entrySet()).stream()
+                                            .limit(10))
+                            .isEmpty());
+            System.out.printf("%d rows were equal after %d s%n", last.size(), secondsSince(start));
+            await().atMost(PATIENCE)
+                    .until(
+                            () -> cluster.page(0, "/caches/scores"),
+                            page -> page != null
+                                    && page.path("setAside")
+                                            .findValuesAsText("key")
+                                            .equals(List.of("cheat")));
+        }
+    }
+
+    private static MurmurClient start(LocalCluster cluster) throws Exception {
+        cluster.checkPorts();
+        cluster.prepareFolder();
+        cluster.startFounders();
+        for (int node = 0; node < NODES; node++) {
+            cluster.awaitReady(node);
+        }
+        return MurmurClient.builder()
+                .seed(cluster.address(0))
+                .callTimeout(Duration.ofSeconds(30))
+                .build();
+    }
+
+    private static Process play(Programs programs, LocalCluster cluster, int rate) throws IOException {
+        return programs.java(
+                "game",
+                part -> true,
+                Game.class.getName(),
+                cluster.address(0) + "," + cluster.address(1),
+                Postgres.URL,
+                Integer.toString(rate));
+    }
+
+    private static void awaitWrites(long writes) {
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> counted(1) >= writes);
+    }
+
+    /** Returns the sum of the first or the second numbers that the games have printed. */
+    private static long counted(int which) throws IOException {
+        return Pattern.compile("(\\d+) writes, (\\d+) failed")
+                .matcher(Files.readString(Programs.log("game")))
+                .results()
+                .mapToLong(line -> Long.parseLong(line.group(which)))
+                .sum();
+    }
+
+    /** Reads at ALL, so that a write which the game's end has cut short counts. */
+    private static Map<String, String> scores(BlockingCache<String, String> cache) {
+        Map<String, String> scores = new HashMap<>();
+        for (List<String> some : Lists.partition(
+                IntStream.range(0, Game.PLAYERS).mapToObj(i -> "player-" + i).toList(), 1000)) {
+            Batch<String, String> read = cache.getAll(some, CallOptions.at(ConsistencyLevel.ALL));
+            assertThat(read.failed()).isEmpty();
+            scores.putAll(read.done());
+        }
+        return scores;
+    }
+
+    private static long secondsSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
+    }
+}

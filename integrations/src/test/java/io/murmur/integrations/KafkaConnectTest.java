@@ -1,0 +1,246 @@
+package io.murmur.integrations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.CacheOptions;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.testsupport.EmbeddedMurmur;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive of the connectors in a worker that has none of Murmur's classes, between a broker, a node, and PostgreSQL with Debezium. Two of the connectors are those of the manual. */
+@Tag("integrations")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class KafkaConnectTest {
+
+    private static final String BROKER = "127.0.0.1:7692";
+    private static final Predicate<String> NOT_MURMUR =
+            Pattern.compile("classes|murmur-.*|netty-.*").asMatchPredicate().negate();
+
+    private final Programs programs = new Programs();
+    private final List<String> workerCommand =
+            new ArrayList<>(List.of("org.apache.kafka.connect.cli.ConnectStandalone"));
+    private Path folder;
+    private Postgres database;
+    private EmbeddedMurmur murmur;
+    private MurmurClient client;
+    private Process worker;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        folder = temporary;
+        startBroker();
+        murmur = EmbeddedMurmur.start(Map.of("limits.max-value-bytes", "64KiB"));
+
+        client = murmur.client();
+        List.of("sessions", "products", "pages")
+                .forEach(name -> client.createCache(name, CacheOptions.DEFAULT).join());
+        database = new Postgres();
+        database.execute(
+                "CREATE TABLE products (id int PRIMARY KEY, name text, colour text DEFAULT 'red'); INSERT INTO products VALUES (1, 'pen'), (2, 'ink')");
+        database.execute("ALTER TABLE products ALTER name SET STORAGE EXTERNAL");
+        cache("sessions").put("early", "1");
+
+        Path plugins = Files.createDirectory(folder.resolve("plugins"));
+        assertThat(new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/jar",
+                                "xf",
+                                Path.of("../kafka-connect/target/murmur-kafka-connect-plugin.zip")
+                                        .toAbsolutePath()
+                                        .toString())
+                        .directory(plugins.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        workerCommand.add(file("""
+    bootstrap.servers=%s
+    listeners=http://127.0.0.1:7683
+    key.converter=org.apache.kafka.connect.json.JsonConverter
+    value.converter=org.apache.kafka.connect.json.JsonConverter
+    offset.storage.file.filename=%s/offsets
+    offset.flush.interval.ms=500
+    consumer.session.timeout.ms=6000
+    plugin.path=%s
+    plugin.discovery=service_load
+    """.formatted(BROKER, folder, plugins)));
+        workerCommand.add(file("""
+    name=database
+    connector.class=io.debezium.connector.postgresql.PostgresConnector
+    plugin.name=pgoutput
+    database.hostname=127.0.0.1
+    database.port=%d
+    database.user=postgres
+    database.dbname=postgres
+    topic.prefix=shop
+    skipped.operations=none
+    value.converter=org.apache.kafka.connect.json.JsonConverter
+    value.converter.replace.null.with.default=false
+    """.formatted(Postgres.PORT)));
+        List<String> manual = Pattern.compile("(?s)```properties\n(.*?)```")
+                .matcher(Files.readString(Path.of("../docs/kafka.md")))
+                .results()
+                .map(block -> block.group(1) + "murmur.seeds=" + murmur.address() + "\n")
+                .toList();
+        workerCommand.add(
+                file(
+                        manual.get(0)
+                                + "errors.tolerance=all\nerrors.deadletterqueue.topic.name=refused\nerrors.deadletterqueue.topic.replication.factor=1"));
+        workerCommand.add(file(manual.get(0) + "name=pages\nmurmur.cache=pages\nmurmur.mode=invalidate"));
+        workerCommand.add(file(manual.get(1)));
+        startWorker();
+    }
+
+    private void startBroker() throws Exception {
+        String settings = file("""
+    process.roles=broker,controller
+    node.id=1
+    listeners=PLAINTEXT://%s,CONTROLLER://127.0.0.1:7693
+    controller.listener.names=CONTROLLER
+    controller.quorum.voters=1@127.0.0.1:7693
+    log.dirs=%s/broker
+    offsets.topic.replication.factor=1
+    offsets.topic.num.partitions=1
+    group.initial.rebalance.delay.ms=0
+    """.formatted(BROKER, folder));
+        assertThat(programs.java(
+                                "broker",
+                                NOT_MURMUR,
+                                "kafka.tools.StorageTool",
+                                "format",
+                                "-t",
+                                Uuid.randomUuid().toString(),
+                                "-c",
+                                settings)
+                        .waitFor())
+                .isZero();
+        programs.java("broker", NOT_MURMUR, "kafka.Kafka", settings);
+    }
+
+    private void startWorker() throws IOException {
+        worker = programs.java("worker", NOT_MURMUR, workerCommand.toArray(String[]::new));
+    }
+
+    private String file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(folder, "", ".properties"), text)
+                .toString();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable open : Arrays.asList(programs, database, client, murmur)) {
+            if (open != null) {
+                open.close();
+            }
+        }
+    }
+
+    private BlockingCache<String, String> cache(String name) {
+        return client.cache(name, Codec.string(), Codec.string()).blocking();
+    }
+
+    private ConditionFactory soon() {
+        return await().pollInSameThread()
+                .atMost(Duration.ofMinutes(2))
+                .failFast("the worker has ended", () -> !worker.isAlive());
+    }
+
+    private void awaitProduct(int id, String json) {
+        soon().untilAsserted(
+                        () -> assertThat(cache("products").get("product:" + id).orElse("gone"))
+                                .isEqualTo(json.replace('\'', '"')));
+    }
+
+    @Test
+    void rowsAreRefreshedInOneCacheAndInvalidatedInAnother() throws Exception {
+        awaitProduct(1, "{'id':1,'name':'pen','colour':'red'}");
+        cache("pages").put("product:3", "there is no such product");
+        cache("pages").put("product:9", "stays");
+
+        database.execute("UPDATE products SET colour = NULL WHERE id = 1; UPDATE products SET id = 3 WHERE id = 2");
+        awaitProduct(1, "{'id':1,'name':'pen','colour':null}");
+        awaitProduct(3, "{'id':3,'name':'ink','colour':'red'}");
+        awaitProduct(2, "gone");
+        soon().until(() -> cache("pages").get("product:3").isEmpty());
+        assertThat(cache("pages").get("product:9")).isPresent();
+
+        // PostgreSQL does not send a long column again.
+        database.execute("UPDATE products SET name = repeat('x', 9000) WHERE id = 1");
+        awaitProduct(1, "{'id':1,'name':'" + "x".repeat(9000) + "','colour':null}");
+        database.execute("UPDATE products SET colour = 'blue' WHERE id = 1");
+        awaitProduct(1, "gone");
+
+        // Too long for the cache.
+        database.execute(
+                "UPDATE products SET name = repeat('x', 90000) WHERE id = 3; INSERT INTO products VALUES (4, 'cap')");
+        awaitProduct(3, "gone");
+        awaitProduct(4, "{'id':4,'name':'cap','colour':'red'}");
+        awaitTopic(
+                "refused",
+                last -> assertThat(last.keySet()).singleElement().asString().contains("\"id\":3"));
+
+        database.execute("TRUNCATE products");
+        awaitProduct(4, "gone");
+    }
+
+    @Test
+    void aTopicGetsEveryChangeThoughTheWorkerIsKilled() throws Exception {
+        awaitTopic("sessions", last -> assertThat(last).isEqualTo(Map.of("early", "1")));
+        Map<String, String> expected = new HashMap<>(Map.of("early", "tombstone", "short", "tombstone"));
+        for (int i = 0; i < 600; i++) {
+            cache("sessions").put("key-" + i % 500, "value-" + i);
+            expected.put("key-" + i % 500, "value-" + i);
+            if (i == 300) {
+                Programs.kill(worker);
+            }
+        }
+        cache("sessions").delete("early");
+        cache("sessions").put("short", "1", CallOptions.DEFAULT.withTimeToLive(Duration.ofSeconds(1)));
+
+        startWorker();
+
+        awaitTopic("sessions", last -> assertThat(last).isEqualTo(expected));
+    }
+
+    /** Reads a topic until the last values of its keys are as expected. */
+    private void awaitTopic(String topic, Consumer<Map<String, String>> check) {
+        Map<String, String> last = new HashMap<>();
+        try (KafkaConsumer<String, String> reader = new KafkaConsumer<>(
+                Map.of("bootstrap.servers", BROKER, "auto.offset.reset", "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            reader.assign(List.of(new TopicPartition(topic, 0)));
+            soon().untilAsserted(() -> {
+                reader.poll(Duration.ofMillis(200))
+                        .forEach(record ->
+                                last.put(record.key(), Objects.requireNonNullElse(record.value(), "tombstone")));
+                check.accept(last);
+            });
+        }
+    }
+}

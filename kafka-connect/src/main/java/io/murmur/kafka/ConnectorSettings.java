@@ -1,0 +1,112 @@
+package io.murmur.kafka;
+
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+
+/** Settings of a connector. */
+final class ConnectorSettings extends AbstractConfig {
+
+    static final String VERSION =
+            Objects.requireNonNullElse(ConnectorSettings.class.getPackage().getImplementationVersion(), "unknown");
+
+    static final String CACHE = "murmur.cache";
+    static final String TOPIC = "topic";
+    static final String GROUP = "murmur.group";
+    static final String KEY = "murmur.key";
+    static final String MODE = "murmur.mode";
+    static final String ENVELOPE = "murmur.envelope";
+    private static final String SEEDS = "murmur.seeds";
+    private static final String TLS = "murmur.tls";
+    private static final String TRUST = "murmur.tls.trust";
+    private static final String USER = "murmur.user";
+    private static final String PASSWORD = "murmur.password";
+
+    /** @throws ConfigException that names the setting which is wrong */
+    ConnectorSettings(ConfigDef definition, Map<String, String> given) {
+        super(definition, given, false);
+    }
+
+    static ConfigDef ofSource() {
+        return common().define(TOPIC, ConfigDef.Type.STRING, Importance.HIGH, "The topic that gets the changes.")
+                .define(
+                        GROUP,
+                        ConfigDef.Type.STRING,
+                        null,
+                        Importance.LOW,
+                        "The group whose place the cluster keeps; by default kafka-TOPIC.");
+    }
+
+    static ConfigDef ofSink() {
+        return common().define(
+                        KEY,
+                        ConfigDef.Type.STRING,
+                        "<key>",
+                        (name, text) -> KeyTemplate.parse((String) text),
+                        Importance.HIGH,
+                        "The cache's key: text with <key>, <key.FIELD>, <value.FIELD> and <topic>.")
+                .define(
+                        MODE,
+                        ConfigDef.Type.STRING,
+                        "refresh",
+                        ValidString.in("refresh", "invalidate"),
+                        Importance.HIGH,
+                        "Whether a record's value is put, or its key is deleted.")
+                .define(
+                        ENVELOPE,
+                        ConfigDef.Type.STRING,
+                        "none",
+                        ValidString.in("none", "debezium"),
+                        Importance.HIGH,
+                        "Whether values are change events of Debezium.");
+    }
+
+    private static ConfigDef common() {
+        return new ConfigDef()
+                .define(SEEDS, ConfigDef.Type.LIST, Importance.HIGH, "Some nodes, as host:port.")
+                .define(CACHE, ConfigDef.Type.STRING, Importance.HIGH, "The cache.")
+                .define(TLS, ConfigDef.Type.BOOLEAN, false, Importance.MEDIUM, "Whether the nodes speak TLS.")
+                .define(
+                        TRUST,
+                        ConfigDef.Type.STRING,
+                        null,
+                        Importance.MEDIUM,
+                        "A PEM file of the authorities to trust; turns TLS on.")
+                .define(
+                        USER,
+                        ConfigDef.Type.STRING,
+                        null,
+                        Importance.MEDIUM,
+                        "A user who may read and write the cache.")
+                .define(PASSWORD, ConfigDef.Type.PASSWORD, "", Importance.MEDIUM, "That user's password.");
+    }
+
+    /** Returns a new client, though no node may answer yet: a task that fails at its start is not started again. */
+    MurmurClient connect() {
+        MurmurClient.Builder builder =
+                MurmurClient.builder().clientName("kafka-connect").startWithoutNodes();
+        getList(SEEDS).forEach(builder::seed);
+        if (getString(TRUST) != null) {
+            builder.tls(Path.of(getString(TRUST)));
+        } else if (getBoolean(TLS)) {
+            builder.tls();
+        }
+        if (getString(USER) != null) {
+            builder.credentials(getString(USER), getPassword(PASSWORD).value());
+        }
+        return builder.build();
+    }
+
+    /** Returns the exception by which Connect knows whether to try again. */
+    static ConnectException forConnect(MurmurException failure) {
+        return failure.isTransient() ? new RetriableException(failure) : new ConnectException(failure);
+    }
+}

@@ -1,0 +1,113 @@
+package io.murmur.kafka;
+
+import io.murmur.client.ChangeFeed;
+import io.murmur.client.Codec;
+import io.murmur.client.EntryChange;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTask;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Member of the group that follows a cache for a topic. It asks for more when Kafka has all that came before, so the group's place in Murmur stands for Connect's offsets. */
+public final class MurmurSourceTask extends SourceTask {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MurmurSourceTask.class);
+    private static final Duration WAIT = Duration.ofMillis(500);
+
+    private @Nullable MurmurClient client;
+    private @Nullable ChangeFeed<byte[], byte[]> feed;
+    private String topic = "";
+    private volatile CountDownLatch unsent = new CountDownLatch(0);
+
+    @Override
+    public String version() {
+        return ConnectorSettings.VERSION;
+    }
+
+    @Override
+    public void start(Map<String, String> given) {
+        ConnectorSettings settings = new ConnectorSettings(ConnectorSettings.ofSource(), given);
+        topic = settings.getString(ConnectorSettings.TOPIC);
+        client = settings.connect();
+        feed = client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.bytes())
+                .changes(Objects.requireNonNullElse(settings.getString(ConnectorSettings.GROUP), "kafka-" + topic));
+    }
+
+    @Override
+    public List<SourceRecord> poll() throws InterruptedException {
+        ChangeFeed<byte[], byte[]> changes = Objects.requireNonNull(feed);
+        List<SourceRecord> records = new ArrayList<>();
+        try {
+            if (unsent.await(WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                changes.next(WAIT).forEach(change -> add(change, records));
+                unsent = new CountDownLatch(records.size());
+            } else {
+                changes.heartbeat();
+            }
+        } catch (MurmurException e) {
+            throw ConnectorSettings.forConnect(e);
+        }
+        return records;
+    }
+
+    private void add(EntryChange<byte[], byte[]> change, List<SourceRecord> records) {
+        if (change instanceof EntryChange.Put<byte[], byte[]> put) {
+            SourceRecord record = record(put.key(), put.value());
+            record.headers().addString("murmur.version", put.version().toString());
+            put.expiresAt().ifPresent(expiry -> record.headers().addString("murmur.expires", expiry.toString()));
+            records.add(record);
+        } else if (change instanceof EntryChange.Removed<byte[], byte[]> removed) {
+            records.add(record(removed.key(), null));
+        } else if (change instanceof EntryChange.Unreadable<byte[], byte[]> odd) {
+            LOG.warn(
+                    "'{}' is not sent to topic {}: {}",
+                    odd.key(),
+                    topic,
+                    odd.why().getMessage());
+        } else {
+            LOG.warn("all entries are sent to topic {}; keys that the cache has lost before get no tombstone", topic);
+        }
+    }
+
+    private SourceRecord record(byte[] key, byte @Nullable [] value) {
+        // With a schema some converters would wrap the null, and it would be no tombstone.
+        return new SourceRecord(
+                Map.of("topic", topic),
+                Map.of(),
+                topic,
+                Schema.BYTES_SCHEMA,
+                key,
+                value == null ? null : Schema.BYTES_SCHEMA,
+                value);
+    }
+
+    @Override
+    public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
+        unsent.countDown();
+    }
+
+    @Override
+    public void stop() {
+        try {
+            if (feed != null) {
+                feed.close();
+            }
+        } finally {
+            if (client != null) {
+                client.close();
+            }
+        }
+    }
+}
