@@ -11,6 +11,7 @@ import run.endive.runtime.ImportValues;
 import run.endive.runtime.Instance;
 import run.endive.runtime.Memory;
 import run.endive.runtime.WasmFunctionHandle;
+import run.endive.wasm.WasmEngineException;
 import run.endive.wasm.WasmModule;
 import run.endive.wasm.types.FunctionImport;
 import run.endive.wasm.types.FunctionType;
@@ -91,6 +92,7 @@ public final class LuaMachine {
 
     private long startNanos;
     private long mostNanos;
+    private boolean isUsable = true;
 
     /** Starts one, which takes some milliseconds. */
     public LuaMachine() {
@@ -166,6 +168,7 @@ public final class LuaMachine {
 
     private long[] tick(Instance lua, long... arguments) {
         if (System.nanoTime() - startNanos > mostNanos) {
+            isUsable = false;
             throw new ScriptTimeoutException();
         }
         return new long[0];
@@ -320,16 +323,18 @@ public final class LuaMachine {
      * Pushes the function that a source text is.
      *
      * @param name stands before the line in errors
-     * @throws LuaException when it is no Lua
+     * @throws LuaException when it is no Lua, or is nested too deeply; see {@link #isUsable}
      */
     public void load(byte[] source, String name) {
         int text = copy(source);
         int title = copy(name.getBytes(StandardCharsets.UTF_8));
         try {
-            check(call("luaL_loadbuffer", text, source.length, title));
+            run("luaL_loadbuffer", text, source.length, title);
         } finally {
-            free.apply(text);
-            free.apply(title);
+            if (isUsable) {
+                free.apply(text);
+                free.apply(title);
+            }
         }
     }
 
@@ -337,13 +342,33 @@ public final class LuaMachine {
      * Calls the function below so many arguments, and leaves so many results in place of all of them.
      *
      * @param nanos that it may take
-     * @throws LuaException when it ends with an error
+     * @throws LuaException when it ends with an error; see {@link #isUsable}
      * @throws ScriptTimeoutException when it takes longer; then this machine is not to be used any more
      */
     public void call(int arguments, int results, long nanos) {
         startNanos = System.nanoTime();
         mostNanos = nanos;
-        check(call("lua_pcall", arguments, results, 0));
+        run("lua_pcall", arguments, results, 0);
+    }
+
+    /**
+     * Returns whether this machine may be used again. That ends when a script is stopped in the midst of Lua's own code: by its time, or by the end
+     * of the thread's stack. Lua allows 200 nested calls through C, and how many of them fit into a stack depends on what the JIT has compiled.
+     */
+    public boolean isUsable() {
+        return isUsable;
+    }
+
+    private void run(String name, long... arguments) {
+        try {
+            check(call(name, arguments));
+        } catch (WasmEngineException e) {
+            isUsable = false;
+            throw new LuaException(
+                    e.getCause() instanceof StackOverflowError
+                            ? "C stack overflow"
+                            : "Lua has failed: " + e.getMessage());
+        }
     }
 
     /** An error that is a table is told by its field {@code err}. */

@@ -2,10 +2,12 @@ package io.murmur.lua;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LuaMachineTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    private static final String NESTED_THROUGH_C = "local function f() return select(2, pcall(f)) .. '' end error(f())";
 
     private final LuaMachine lua = new LuaMachine();
 
@@ -77,6 +81,7 @@ class LuaMachineTest {
     void aScriptWithoutEndIsEnded() {
         assertThatThrownBy(() -> run("while true do pcall(error) end", SECOND / 10))
                 .isInstanceOf(ScriptTimeoutException.class);
+        assertThat(lua.isUsable()).isFalse();
     }
 
     @Test
@@ -89,11 +94,30 @@ class LuaMachineTest {
     }
 
     @Test
-    void whatCallsItselfForEverFailsAndTheNextScriptRuns() {
+    void whatCallsItselfForEverFailsAndTheNextScriptRuns() throws Exception {
         assertThatThrownBy(() -> run("local function f() return 1 + f() end return f()"))
                 .hasMessageContaining("stack overflow");
-        assertThatThrownBy(() -> run("local function f() return select(2, pcall(f)) .. '' end error(f())"))
-                .isInstanceOf(LuaException.class);
+        assertThat(failureWithStack(64 << 20, NESTED_THROUGH_C))
+                .isInstanceOf(LuaException.class)
+                .hasMessageContaining("C stack overflow");
+        assertThat(lua.isUsable()).isTrue();
         assertThat(run("return 1")).isEqualTo("1");
+    }
+
+    @Test
+    void aScriptThatTheThreadHasNoStackForFailsAsOneThatLuaRefuses() throws Exception {
+        // Classes are loaded while there is room.
+        run("return select(2, pcall(error, 'text'))");
+
+        assertThat(failureWithStack(160 << 10, NESTED_THROUGH_C))
+                .isInstanceOf(LuaException.class)
+                .hasMessage("C stack overflow");
+        assertThat(lua.isUsable()).isFalse();
+    }
+
+    private Throwable failureWithStack(int bytes, String script) throws Exception {
+        FutureTask<Throwable> failure = new FutureTask<>(() -> catchThrowable(() -> run(script)));
+        new Thread(null, failure, "script", bytes).start();
+        return failure.get();
     }
 }

@@ -67,8 +67,8 @@ record LuaScript(
         return withCode(message) + " script: " + (function == null ? sha1 : function) + ", on @" + source();
     }
 
-    /** Returns an error with a code before it, if it has none. */
+    /** Returns an error with a code before it, if it has none. A single letter, as in "C stack overflow", is none. */
     static String withCode(String message) {
-        return message.matches("(?s)\\p{Upper}[\\p{Upper}\\d_]* .*") ? message : "ERR " + message;
+        return message.matches("(?s)\\p{Upper}[\\p{Upper}\\d_]+ .*") ? message : "ERR " + message;
     }
 }

@@ -154,15 +154,15 @@ final class ScriptMachine {
         if (thrown != null) {
             throw new LuaException("the script has ended");
         }
+        Reply reply;
         try {
-            LuaReplies.push(machine, Objects.requireNonNull(caller).call(new CommandRequest(words)), protocol);
-            return 1;
-        } catch (LuaException e) {
-            throw e;
+            reply = Objects.requireNonNull(caller).call(new CommandRequest(words));
         } catch (RuntimeException e) {
             thrown = e;
             throw new LuaException("the script has ended");
         }
+        LuaReplies.push(machine, reply, protocol);
+        return 1;
     }
 
     private Reply run(LuaScript script, List<byte[]> keys, List<byte[]> arguments, Caller itsCaller, long mostNanos) {
@@ -204,6 +204,9 @@ final class ScriptMachine {
 
     /** Makes it ready for the next, after what has ended by itself. */
     private void cleanUp() {
+        if (!lua.isUsable()) {
+            return;
+        }
         isGood = lua.bytes() < MOST_KEPT_BYTES;
         if (texts < MOST_TEXTS) {
             lua.keep(TEXTS);

@@ -1,6 +1,7 @@
 package io.murmur.node.redis.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +50,17 @@ final class ScriptCommandsTest {
             """)
     void whatAScriptReturnsIsTheAnswer(String script, String answer) {
         assertEquals(answer, eval(script, "0"));
+    }
+
+    @Test
+    void aScriptThatExhaustsTheStackGetsAnErrorAndTheNextOneRuns() throws Exception {
+        assertEquals("1", eval("return 1", "0"));
+        FutureTask<String> nested =
+                new FutureTask<>(() -> eval("local function f() return select(2, pcall(f)) .. '' end error(f())", "0"));
+        new Thread(null, nested, "script", 160 << 10).start();
+
+        assertThat(nested.get()).startsWith("(error) ERR C stack overflow");
+        assertEquals("2", eval("return 2", "0"));
     }
 
     @Test
