@@ -90,6 +90,11 @@ public final class Cache<K, V> {
         return new NearCache<>(new PlainSource<>(entries(keys), values), maxBytes, maxStaleness);
     }
 
+    /** Takes leases on those of some keys that hold nothing, and waits for them: a thousand at a time is a good number. */
+    public Reservation<K, V> reserve(Collection<? extends K> wanted) {
+        return new Reservation<>(entries(Codec.bytes()), codec, wanted);
+    }
+
     /** Follows all changes to this cache, from a second after the first call for them at the latest. */
     public ChangeFeed<K, V> changes() {
         return new ChangeFeed<>(this, ChangePosition.NOW);

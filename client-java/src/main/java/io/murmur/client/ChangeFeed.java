@@ -185,6 +185,14 @@ public final class ChangeFeed<K, V>
         return cursors.holds(key);
     }
 
+    /** As {@link #holds(Key)}; true of a change that has no key. */
+    boolean holds(EntryChange<K, V> change) {
+        if (change instanceof EntryChange.Put<K, V> put) {
+            return holds(cache.codec.key(put.key()));
+        }
+        return !(change instanceof EntryChange.Removed<K, V> removed) || holds(cache.codec.key(removed.key()));
+    }
+
     private void saveIfDue(boolean balances) {
         if (member != null && member.isDue(balances)) {
             save(balances);

@@ -1,8 +1,8 @@
 package io.murmur.client;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -42,24 +42,27 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
     /** Tells until this is over; then another subscriber may go on with what is left. Returns why it could not, if so. */
     private @Nullable RuntimeException tell() {
         feed.telling.lock();
-        Iterator<EntryChange<K, V>> changes = Collections.emptyIterator();
-        boolean isTelling = false;
+        Queue<EntryChange<K, V>> changes = new ArrayDeque<>();
         try {
-            while (isWanted()) {
-                if (changes.hasNext()) {
-                    isTelling = true;
-                    subscriber.onNext(changes.next());
-                    isTelling = false;
-                    told();
+            while (!isOver()) {
+                if (changes.isEmpty() && wantsMore()) {
+                    changes.addAll(feed.nextIfReachable());
+                } else if (!changes.isEmpty() && isHeard() && wantsMore()) {
+                    // Another member may have told a newer state of a key that was lost meanwhile.
+                    if (feed.holds(changes.element())) {
+                        subscriber.onNext(changes.element());
+                        told();
+                    }
+                    changes.remove();
                 } else {
-                    changes = feed.nextIfReachable().iterator();
+                    pause();
                 }
             }
             return null;
         } catch (RuntimeException e) {
             return e;
         } finally {
-            if (isTelling || changes.hasNext()) {
+            if (!changes.isEmpty()) {
                 feed.giveBack();
             }
             feed.telling.unlock();
@@ -81,12 +84,17 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
         }
     }
 
-    /** Waits until the subscriber wants more; false when it never will. */
-    private boolean isWanted() {
-        while (!isOver() && !wantsMore()) {
-            pause();
+    /** Keeps this member's keys while changes wait for the subscriber. Returns false when the cluster does not answer. */
+    private boolean isHeard() {
+        try {
+            feed.heartbeat();
+            return true;
+        } catch (MurmurException e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            return false;
         }
-        return !isOver();
     }
 
     private synchronized boolean isOver() {

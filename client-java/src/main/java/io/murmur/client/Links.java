@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Connections of a client to the nodes, and the choice among them. On the client's loop, where nothing else is said. */
 final class Links {
 
+    /** For so long calls follow one another to the same owner. Then they share the system calls of this client, of that node and of its peers. */
+    private static final long RUN_NANOS = 2_000_000;
+
     private final Opening opening;
     private final EventLoop loop;
     private final @Nullable String zone;
@@ -26,6 +29,11 @@ final class Links {
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
     private final List<Link> all = new CopyOnWriteArrayList<>();
     private int turn;
+
+    /** Where the latest run of calls goes, and since when. */
+    private @Nullable Link running;
+
+    private long runNanos;
 
     /** @param zone whose nodes are preferred; null for none */
     Links(Opening opening, EventLoop loop, @Nullable String zone, Link.Listener listener) {
@@ -55,16 +63,20 @@ final class Links {
         }
     }
 
-    /** An owner of the key, in turn, those in the own zone first; else any node. Nodes that are suspect or failed this call come last. */
+    /** Returns an owner of the key, those in the own zone first; else any node. Nodes that are suspect or failed this call come last. Of equals it is the one that the calls just
+     * before are on their way to, else each in turn. */
     @Nullable
-    Link choose(PendingCall call, @Nullable Ring known) {
+    Link choose(PendingCall call, @Nullable Ring known, long nowNanos) {
         Link preferred = call.preferred;
         if (preferred != null && call.attempts == 0 && preferred.isReady() && !preferred.isRetired()) {
             return preferred;
         }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
-        turn++;
+        Link joined = call.prefersFirstOwner ? null : run(nowNanos);
+        if (joined == null) {
+            turn++;
+        }
         Key key = call.key;
         if (known != null && key != null) {
             List<NodeId> owners = known.owners(known.partitionOf(key.slot()));
@@ -74,7 +86,7 @@ final class Links {
                 Link link = owner == null ? null : byAddress.get(owner.address());
                 if (owner != null && link != null && link.isReady() && !link.isRetired()) {
                     int rank = rank(link, call) + (zone == null || zone.equals(owner.zone()) ? 0 : 1);
-                    if (rank < bestRank) {
+                    if (rank < bestRank || (rank == bestRank && link.equals(joined))) {
                         best = link;
                         bestRank = rank;
                     }
@@ -82,6 +94,10 @@ final class Links {
             }
         }
         if (best != null && bestRank < 4) {
+            if (joined == null) {
+                running = best;
+                runNanos = nowNanos;
+            }
             return best;
         }
         for (int i = 0; i < all.size(); i++) {
@@ -93,6 +109,15 @@ final class Links {
             }
         }
         return best;
+    }
+
+    /** Returns where the calls just before are still on their way to; null when there are none, or it is another node's turn. */
+    private @Nullable Link run(long nowNanos) {
+        return running != null
+                        && nowNanos - runNanos < RUN_NANOS
+                        && !running.inFlight().isEmpty()
+                ? running
+                : null;
     }
 
     @SuppressWarnings("ReferenceEquality") // There is one for each node.

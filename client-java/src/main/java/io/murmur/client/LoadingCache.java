@@ -6,7 +6,6 @@ import io.murmur.kernel.Clock;
 import io.murmur.kernel.data.Marker;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -104,8 +103,8 @@ public final class LoadingCache<K, V> {
         }
 
         @Override
-        public Map<K, Found<V>> findAll(Collection<K> keys) {
-            return LoadingCache.this.findAll(keys);
+        public Map<K, Found<V>> renew(Map<K, Found<V>> before) {
+            return LoadingCache.this.renew(before);
         }
 
         @Override
@@ -174,20 +173,26 @@ public final class LoadingCache<K, V> {
     }
 
     /** Loads nothing that is missing, since nobody waits for it. */
-    private Map<K, Found<V>> findAll(Collection<K> wanted) {
-        Map<K, Found<V>> all = new HashMap<>();
-        entriesByKey.readAll(wanted, CallOptions.DEFAULT).join().done().forEach((key, read) -> {
-            byte[] entry = loader == null && isStale(read) ? null : read.value().orElse(null);
-            byte[] name = keys.encode(key);
-            Found<V> found = entry == null ? null : found(name, entry);
-            if (entry != null && found != null) {
-                all.put(key, found);
+    private Map<K, Found<V>> renew(Map<K, Found<V>> before) {
+        Map<K, Read<byte[]>> reads = entriesByKey
+                .readAll(before.keySet(), CallOptions.DEFAULT)
+                .join()
+                .done();
+        Map<K, Found<V>> now = new HashMap<>();
+        before.forEach((key, former) -> {
+            Read<byte[]> read = reads.get(key);
+            if (read == null || (loader == null && isStale(read))) {
+                return;
+            }
+            Found<V> found = former.renewed(read, entry -> found(keys.encode(key), entry));
+            if (found != null) {
+                now.put(key, found);
                 if (loader != null && isDue(read)) {
-                    refresh(key, name, entry, loader);
+                    refresh(key, keys.encode(key), read.value().orElseThrow(), loader);
                 }
             }
         });
-        return all;
+        return now;
     }
 
     /** A wrong call is wrong as well when the cluster answers. */
@@ -391,9 +396,12 @@ public final class LoadingCache<K, V> {
         lease.taken();
         try {
             // Another may have loaded it just before.
-            Read<byte[]> now = stored.read(name, CallOptions.at(ConsistencyLevel.SERIAL));
-            if (now.value().filter(entry -> Arrays.equals(entry, former)).isPresent() && isDue(now)) {
-                replace(name, former, loaded(key, by));
+            if (isStillDue(name, former)) {
+                Loaded<V> loaded = loaded(key, by);
+                // The same bytes may have been written again meanwhile, which comparing them would not show.
+                if (isStillDue(name, former)) {
+                    replace(name, former, loaded);
+                }
             }
         } catch (RuntimeException | Error e) {
             // The lease is left to expire, so that not each reader tries at once.
@@ -401,6 +409,11 @@ public final class LoadingCache<K, V> {
             throw e;
         }
         lease.giveUp();
+    }
+
+    private boolean isStillDue(byte[] name, byte[] former) {
+        Read<byte[]> now = stored.read(name, CallOptions.at(ConsistencyLevel.SERIAL));
+        return now.value().filter(entry -> Arrays.equals(entry, former)).isPresent() && isDue(now);
     }
 
     /** Puts what was loaded in the place of what was there. Returns whether that was still there. */

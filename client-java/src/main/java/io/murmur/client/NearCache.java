@@ -3,12 +3,17 @@ package io.murmur.client;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.client.NearSource.Found;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,14 +35,19 @@ public final class NearCache<K, V> {
     /** So many keys are read at once at most. */
     private static final int MAX_RENEWED = 1000;
 
+    /** Keys that become due within this share of the bound are read together. */
+    private static final int GATHERING_SHARE = 12;
+
     private final NearSource<K, V> source;
     private final ConcurrentMap<K, Held<V>> held;
     private final long maxStalenessNanos;
 
-    /** Keys that are to be read anew. */
-    private final Set<K> due = ConcurrentHashMap.newKeySet();
+    /** A value of this age is read anew when it is asked for. */
+    private final long dueNanos;
 
+    private final Queue<Map.Entry<K, Held<V>>> due = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isRenewing = new AtomicBoolean();
+    private final Executor afterGathering;
 
     /** Nothing that was read before is held any more. */
     private volatile long clearedNanos = System.nanoTime();
@@ -46,13 +56,14 @@ public final class NearCache<K, V> {
     private static final class Held<V> {
         private final Found<V> found;
 
-        /** Nothing that was written later may be missing, or this is stale. */
-        private final long sinceNanos;
-
         /** Of two the later one is held. */
         private final long orderNanos;
 
-        private final AtomicBoolean isRenewed = new AtomicBoolean();
+        /** Nothing that was written later may be missing, or this is stale. */
+        private volatile long sinceNanos;
+
+        /** Whether it waits to be read anew. Two threads may both find that it does not, which does no harm. */
+        private volatile boolean isDue;
 
         Held(Found<V> found, long sinceNanos, long orderNanos) {
             this.found = found;
@@ -68,6 +79,9 @@ public final class NearCache<K, V> {
         }
         this.source = source;
         this.maxStalenessNanos = maxStaleness.toNanos();
+        this.dueNanos = maxStalenessNanos / 3 * 2;
+        this.afterGathering = CompletableFuture.delayedExecutor(
+                maxStalenessNanos / GATHERING_SHARE, TimeUnit.NANOSECONDS, LoadingOptions.DEFAULT.background());
         this.held = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
                 .weigher((K key, Held<V> one) -> one.found.bytes() + OVERHEAD_BYTES)
@@ -78,17 +92,7 @@ public final class NearCache<K, V> {
     /** Returns the value; empty where there is none. Fails as the cache behind it when that has to be asked. */
     public Optional<V> get(K key) {
         Held<V> one = held.get(key);
-        if (one == null) {
-            return read(key);
-        }
-        long ageNanos = System.nanoTime() - one.sinceNanos;
-        if (ageNanos >= maxStalenessNanos) {
-            return read(key);
-        }
-        if (ageNanos > maxStalenessNanos / 4 * 3 && one.isRenewed.compareAndSet(false, true)) {
-            renewSoon(key);
-        }
-        return one.found.value();
+        return one != null && isFresh(key, one) ? one.found.value() : read(key, () -> source.find(key));
     }
 
     /**
@@ -98,44 +102,77 @@ public final class NearCache<K, V> {
      */
     public Optional<V> get(K key, CacheLoader<? super K, V> by) {
         Held<V> one = held.get(key);
-        long now = System.nanoTime();
         // That there is nothing may just be for want of a loader.
-        if (one != null && one.found.value().isPresent() && now - one.sinceNanos < maxStalenessNanos) {
-            return get(key);
-        }
-        Found<V> found = source.find(key, by);
-        hold(key, new Held<>(found, now, now));
-        return found.value();
+        return one != null && one.found.value().isPresent() && isFresh(key, one)
+                ? one.found.value()
+                : read(key, () -> source.find(key, by));
     }
 
-    private Optional<V> read(K key) {
+    /** Returns whether it is within the bound, and has it read anew when it is near that. */
+    private boolean isFresh(K key, Held<V> one) {
+        long ageNanos = System.nanoTime() - one.sinceNanos;
+        if (ageNanos >= maxStalenessNanos) {
+            return false;
+        }
+        if (ageNanos > dueNanos && !one.isDue) {
+            one.isDue = true;
+            due.add(Map.entry(key, one));
+            renewSoon();
+        }
+        return true;
+    }
+
+    private Optional<V> read(K key, Supplier<Found<V>> finding) {
         long sinceNanos = System.nanoTime();
-        Found<V> found = source.find(key);
+        Found<V> found = finding.get();
         hold(key, new Held<>(found, sinceNanos, sinceNanos));
         return found.value();
     }
 
-    private void renewSoon(K key) {
-        due.add(key);
-        if (isRenewing.compareAndSet(false, true)) {
-            LoadingOptions.DEFAULT.background().execute(this::renew);
+    private void renewSoon() {
+        if (!due.isEmpty() && isRenewing.compareAndSet(false, true)) {
+            afterGathering.execute(this::renewDue);
         }
     }
 
-    /** Reads many keys in few messages: more and more become due while some are on their way. */
-    private void renew() {
+    private void renewDue() {
         try {
-            while (!due.isEmpty()) {
-                List<K> keys = due.stream().limit(MAX_RENEWED).toList();
-                keys.forEach(due::remove);
-                long sinceNanos = System.nanoTime();
-                source.findAll(keys).forEach((key, found) -> hold(key, new Held<>(found, sinceNanos, sinceNanos)));
-            }
+            Map<K, Held<V>> some;
+            do {
+                some = takeDue();
+                renew(some);
+            } while (some.size() == MAX_RENEWED);
         } catch (RuntimeException e) {
             LOG.debug("values were not read anew, and will be when they are asked for", e);
         } finally {
             isRenewing.set(false);
+            renewSoon();
         }
+    }
+
+    private Map<K, Held<V>> takeDue() {
+        Map<K, Held<V>> some = new HashMap<>();
+        while (some.size() < MAX_RENEWED && !due.isEmpty()) {
+            Map.Entry<K, Held<V>> next = due.remove();
+            some.put(next.getKey(), next.getValue());
+        }
+        return some;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // What has not changed is the same object.
+    private void renew(Map<K, Held<V>> some) {
+        Map<K, Found<V>> before = new HashMap<>();
+        some.forEach((key, one) -> before.put(key, one.found));
+        long sinceNanos = System.nanoTime();
+        source.renew(before).forEach((key, found) -> {
+            Held<V> one = some.get(key);
+            if (one != null && one.found == found) {
+                one.sinceNanos = sinceNanos;
+                one.isDue = false;
+            } else {
+                hold(key, new Held<>(found, sinceNanos, sinceNanos));
+            }
+        });
     }
 
     public void put(K key, V value) {

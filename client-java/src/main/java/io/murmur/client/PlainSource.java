@@ -1,43 +1,45 @@
 package io.murmur.client;
 
 import io.murmur.kernel.data.Marker;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Cache as it is, behind a {@link NearCache}. */
 final class PlainSource<K, V> implements NearSource<K, V> {
 
+    private final Cache<K, byte[]> cache;
     private final BlockingCache<K, byte[]> entries;
     private final Codec<V> values;
 
-    PlainSource(Cache<K, byte[]> entries, Codec<V> values) {
-        this.entries = entries.blocking();
+    PlainSource(Cache<K, byte[]> cache, Codec<V> values) {
+        this.cache = cache;
+        this.entries = cache.blocking();
         this.values = values;
     }
 
     @Override
     public Found<V> find(K key) {
-        return found(entries.get(key));
+        return entries.get(key).map(this::found).orElseGet(Found::nothing);
     }
 
-    private Found<V> found(Optional<byte[]> entry) {
-        return entry.filter(held -> !Marker.is(held))
-                .map(held -> new Found<>(Optional.of(values.decode(held)), held.length))
-                .orElseGet(Found::nothing);
+    private Found<V> found(byte[] entry) {
+        return Marker.is(entry) ? Found.nothing() : new Found<>(Optional.of(values.decode(entry)), entry.length);
     }
 
     @Override
-    public Map<K, Found<V>> findAll(Collection<K> keys) {
-        Batch<K, byte[]> read = entries.getAll(keys);
-        Map<K, Found<V>> found = new HashMap<>();
-        for (K key : keys) {
-            if (!read.failed().containsKey(key)) {
-                found.put(key, found(Optional.ofNullable(read.done().get(key))));
+    public Map<K, Found<V>> renew(Map<K, Found<V>> before) {
+        Map<K, Read<byte[]>> reads =
+                cache.readAll(before.keySet(), CallOptions.DEFAULT).join().done();
+        Map<K, Found<V>> now = new HashMap<>();
+        before.forEach((key, former) -> {
+            Read<byte[]> read = reads.get(key);
+            if (read != null) {
+                now.put(key, Objects.requireNonNullElseGet(former.renewed(read, this::found), Found::nothing));
             }
-        }
-        return found;
+        });
+        return now;
     }
 
     @Override

@@ -202,7 +202,7 @@ final class Router implements Link.Listener {
             if (call.isWrite && call.version == null) {
                 call.begin(call.isAtomic ? stamps.name(now) : stamps.next(nameFor(call), now), now);
             }
-            Link link = links.choose(call, known.ring());
+            Link link = links.choose(call, known.ring(), now);
             if (link == null || !link.send(call, known.epoch(), now, patience(call, left))) {
                 park(call, now);
             }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -298,6 +299,55 @@ class LoadingCacheTest {
 
         assertThat(before.join()).contains("older");
         assertThat(after.join()).contains("k1");
+    }
+
+    @Test
+    void aLateRefreshDoesNotBuryTheSameValueWrittenAgain() {
+        cache.blocking().put("k", "open", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));
+        LoadingCache<String, String> stale = cache.loading(
+                LONG.withStaleWhileRevalidate(Duration.ofMinutes(5)).withBackground(Runnable::run));
+
+        stale.get("k", key -> {
+            stale.put(key, "open");
+            loads.incrementAndGet();
+            return Optional.of("closed");
+        });
+
+        assertThat(loads).hasValue(1);
+        assertThat(cache.blocking().get("k")).contains("open");
+    }
+
+    @Test
+    void whenALoaderTakesTooLongAnotherLoadsAndTheLateOneKeepsNothing() {
+        LoadingOptions impatient = LONG.withLease(Duration.ofMillis(300)).withLoadTimeout(Duration.ofMillis(300));
+        LoadingCache<String, String> other = FakeCluster.texts(cluster.client()).loading(this::load);
+
+        Optional<String> late =
+                cache.loading(impatient).get("k", key -> other.get(key).map(meanwhile -> "late"));
+
+        assertThat(late).contains("late");
+        assertThat(cache.blocking().get("k")).contains("k1");
+    }
+
+    @Test
+    void reservedKeysAreFilledUnlessSomethingHasHappenedToThem() {
+        BlockingCache<String, String> direct = cache.blocking();
+        direct.put("there", "before");
+        List<String> keys = List.of("there", "free", "written", "deleted");
+        try (Reservation<String, String> reserved = cache.reserve(
+                Stream.concat(keys.stream(), Stream.of("unfilled")).toList())) {
+            direct.put("written", "newer");
+            direct.delete("deleted");
+
+            assertThat(keys.stream()
+                            .filter(key -> reserved.fill(key, "loaded", CallOptions.DEFAULT))
+                            .toList())
+                    .containsExactly("free");
+        }
+
+        assertThat(direct.getAll(keys).done())
+                .isEqualTo(Map.of("there", "before", "free", "loaded", "written", "newer"));
+        assertThat(loading.get("unfilled")).contains("unfilled1");
     }
 
     @Test

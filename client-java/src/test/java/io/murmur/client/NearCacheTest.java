@@ -3,9 +3,15 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.client.NearSource.Found;
 import io.murmur.kernel.message.ClientRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,7 +76,7 @@ class NearCacheTest {
         CompletableFuture<Void> isWritten = new CompletableFuture<>();
         LoadingCache<String, String> slow = cache.loading(key -> {
             isWritten.join();
-            return java.util.Optional.of("older");
+            return Optional.of("older");
         });
         NearCache<String, String> front = slow.near(1 << 20, Duration.ofMinutes(1));
         cache.blocking().delete("k");
@@ -84,6 +90,70 @@ class NearCacheTest {
         reader.join();
 
         assertThat(front.get("k")).contains("newer");
+    }
+
+    @Test
+    void whatIsReadAnewIsDecodedOnlyWhenItHasChanged() {
+        AtomicInteger decoded = new AtomicInteger();
+        Codec<String> counting = Codec.of(Codec.string()::encode, bytes -> {
+            decoded.incrementAndGet();
+            return Codec.string().decode(bytes);
+        });
+        NearSource<String, String> source =
+                new PlainSource<>(cluster.client().cache("texts", Codec.string(), Codec.bytes()), counting);
+        List.of("same", "changed", "deleted").forEach(key -> cache.blocking().put(key, "one"));
+        Map<String, Found<String>> first =
+                source.renew(Map.of("same", Found.nothing(), "changed", Found.nothing(), "deleted", Found.nothing()));
+        cache.blocking().put("changed", "two");
+        cache.blocking().delete("deleted");
+
+        Map<String, Found<String>> second = source.renew(first);
+
+        assertThat(second.get("same")).isSameAs(first.get("same"));
+        assertThat(second.get("changed")).extracting(Found::value).isEqualTo(Optional.of("two"));
+        assertThat(second.get("deleted")).isEqualTo(Found.nothing());
+        assertThat(decoded).hasValue(4);
+    }
+
+    @Test
+    void whatIsAskedForAllTheTimeIsReadAnewInTheBackgroundAgainAndAgain() {
+        NearCache<String, String> brief = cache.near(1 << 20, Duration.ofMillis(200));
+        cache.blocking().put("k", "one");
+
+        FakeCluster.await(() -> brief.get("k").isPresent()
+                && cluster.node(1).received(ClientRequest.GetAll.class).size() >= 3);
+    }
+
+    @Test
+    void aCallerWithALoaderNeverGetsNothingBecauseAnotherHasDeleted() {
+        AtomicReference<Runnable> atSecondLook = new AtomicReference<>(() -> {});
+        // The key is hashed each time that it is looked up.
+        Object key = new Object() {
+            private int looks;
+
+            @Override
+            public int hashCode() {
+                if (++looks % 2 == 0) {
+                    atSecondLook.getAndSet(() -> {}).run();
+                }
+                return 1;
+            }
+
+            @Override
+            public boolean equals(Object other) {
+                return this == other;
+            }
+        };
+        NearCache<Object, String> front = cluster.client()
+                .cache("texts", Codec.<Object>of(any -> new byte[] {1}, bytes -> key), Codec.string())
+                .loading(LoadingOptions.DEFAULT)
+                .near(1 << 20, Duration.ofMinutes(1));
+        for (int turn = 0; turn < 4; turn++) {
+            front.put(key, "held");
+            atSecondLook.set(front::clear);
+
+            assertThat(front.get(key, missing -> Optional.of("loaded"))).isPresent();
+        }
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.murmur.jcache;
 
+import io.murmur.jcache.StoredEntries.Held;
+import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -19,6 +22,7 @@ final class BulkLoads<K, V> {
     private final StoredEntries<K, V> entries;
     private final Integration<K, V> integration;
     private final EntryChanges<K, V> changes;
+    private final LeasedLoads<K, V> loads;
     private final Executor background;
 
     /** Shared by loads, and taken by whoever closes the loader. */
@@ -30,10 +34,12 @@ final class BulkLoads<K, V> {
             StoredEntries<K, V> entries,
             Integration<K, V> integration,
             EntryChanges<K, V> changes,
+            LeasedLoads<K, V> loads,
             Executor background) {
         this.entries = entries;
         this.integration = integration;
         this.changes = changes;
+        this.loads = loads;
         this.background = background;
     }
 
@@ -60,10 +66,14 @@ final class BulkLoads<K, V> {
         loading.readLock().lock();
         try {
             if (integration.hasLoader() && !isClosed) {
-                if (!replacesExisting) {
-                    wanted.removeAll(entries.getAll(wanted).keySet());
+                Map<K, Held<V>> existing = entries.getAll(wanted);
+                wanted.removeAll(existing.keySet());
+                loads.loadAll(wanted);
+                if (replacesExisting) {
+                    integration
+                            .loadAll(existing.keySet())
+                            .forEach((key, value) -> replace(key, existing.get(key), value));
                 }
-                integration.loadAll(wanted).forEach((key, value) -> put(key, value, replacesExisting));
             }
             return null;
         } catch (RuntimeException e) {
@@ -73,11 +83,14 @@ final class BulkLoads<K, V> {
         }
     }
 
-    private void put(K key, V value, boolean replacesExisting) {
+    /** What was changed or removed while it loaded stays so. */
+    private void replace(K key, @Nullable Held<V> former, V value) {
         changes.change(
                 key,
                 false,
-                held -> held == null || replacesExisting ? EntryStep.load(value, true) : EntryStep.keep(false));
+                held -> held != null && former != null && Arrays.equals(held.bytes(), former.bytes())
+                        ? EntryStep.load(value, true)
+                        : EntryStep.keep(false));
     }
 
     /** Waits for loads on their way, and closes the loader then. */

@@ -78,7 +78,7 @@ final class EntryChanges<K, V> {
                 return true;
             }
             case REMOVE -> {
-                if (held != null && !entries.remove(key, held)) {
+                if (!(held == null ? entries.cancelLoad(key) : entries.remove(key, held))) {
                     return false;
                 }
                 if (isWritten) {

@@ -75,7 +75,7 @@ final class JCache<K, V> implements Cache<K, V> {
         this.configuration.getCacheEntryListenerConfigurations().forEach(listeners::add);
         this.changes = new EntryChanges<>(entries, expiry, integration, listeners, counters);
         this.loads = new LeasedLoads<>(client.cache(stored, keys, values), integration, expiry, listeners, counters);
-        this.bulkLoads = new BulkLoads<>(entries, integration, changes, background);
+        this.bulkLoads = new BulkLoads<>(entries, integration, changes, loads, background);
     }
 
     /** Text for texts, so that other clients can read them, and serialized objects for all else. */
@@ -129,12 +129,11 @@ final class JCache<K, V> implements Cache<K, V> {
     public Map<K, V> getAll(Set<? extends K> keys) {
         requireAll(keys);
         long start = System.nanoTime();
-        Map<K, V> found;
+        Map<K, V> found = new HashMap<>();
         if (expiry.isSameForAll()) {
-            found = entries.getAll(keys);
+            entries.getAll(keys).forEach((key, held) -> found.put(key, held.value()));
             keys.forEach(key -> counters.found(found.containsKey(key)));
         } else {
-            found = new HashMap<>();
             for (K key : keys) {
                 Held<V> held = entries.get(key);
                 counters.found(held != null);
@@ -147,10 +146,7 @@ final class JCache<K, V> implements Cache<K, V> {
         if (integration.readsThrough()) {
             Set<K> missing = new HashSet<>(keys);
             missing.removeAll(found.keySet());
-            integration.loadAll(missing).forEach((key, value) -> {
-                changes.change(key, false, now -> now == null ? EntryStep.load(value, null) : EntryStep.keep(null));
-                found.put(key, value);
-            });
+            found.putAll(loads.loadAll(missing));
         }
         counters.getSince(start);
         return found;

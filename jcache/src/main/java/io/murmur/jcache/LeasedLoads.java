@@ -2,13 +2,21 @@ package io.murmur.jcache;
 
 import io.murmur.client.Cache;
 import io.murmur.client.LoadingOptions;
+import io.murmur.client.Reservation;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** Loads of single values that are missing: one at a time for each key in the whole cluster, and none brings back what was removed meanwhile. Safe from any thread. */
+/** Loads of values that are missing, none of which brings back what was removed meanwhile. Safe from any thread. */
 final class LeasedLoads<K, V> {
+
+    /** The loader is asked for so many at once. */
+    private static final int MAX_KEYS = 1000;
 
     private final Cache<K, V> cache;
     private final Integration<K, V> integration;
@@ -29,7 +37,7 @@ final class LeasedLoads<K, V> {
         this.counters = counters;
     }
 
-    /** Returns the value; null where the loader has none. */
+    /** Returns the value, loaded by one caller at a time in the whole cluster; null where the loader has none. */
     @Nullable
     V load(K key) {
         Duration timeToLive = expiry.ofNew();
@@ -48,9 +56,32 @@ final class LeasedLoads<K, V> {
                 })
                 .orElse(null);
         if (isLoaded[0]) {
-            counters.put();
-            listeners.tell(EventType.CREATED, key, value, null);
+            created(key, value);
         }
         return value;
+    }
+
+    /** Returns the values that the loader has. Of keys that others load just now it is asked as well, and theirs are kept. */
+    Map<K, V> loadAll(Collection<K> missing) {
+        List<K> keys = List.copyOf(missing);
+        Map<K, V> all = new HashMap<>();
+        for (int from = 0; from < keys.size(); from += MAX_KEYS) {
+            List<K> some = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
+            try (Reservation<K, V> reserved = cache.reserve(some)) {
+                integration.loadAll(some).forEach((key, value) -> {
+                    all.put(key, value);
+                    Duration timeToLive = expiry.ofNew();
+                    if (!timeToLive.isZero() && reserved.fill(key, value, StoredEntries.lasting(timeToLive))) {
+                        created(key, value);
+                    }
+                });
+            }
+        }
+        return all;
+    }
+
+    private void created(K key, @Nullable V value) {
+        counters.put();
+        listeners.tell(EventType.CREATED, key, value, null);
     }
 }

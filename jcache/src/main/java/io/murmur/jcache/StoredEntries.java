@@ -6,6 +6,7 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.Read;
+import io.murmur.kernel.data.Marker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -14,11 +15,19 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Entries of one cache as the cluster has them. A change takes effect only if the entry is still as it was read. */
 final class StoredEntries<K, V> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(StoredEntries.class);
+
     private final BlockingCache<K, byte[]> cache;
+
+    /** The same, in which a lease is seen. */
+    private final BlockingCache<K, byte[]> withLeases;
+
     private final Codec<V> values;
 
     /** An entry as it was read. */
@@ -26,6 +35,7 @@ final class StoredEntries<K, V> {
 
     StoredEntries(MurmurClient client, String name, Codec<K> keys, Codec<V> values) {
         this.cache = client.cache(name, keys, Codec.bytes()).blocking();
+        this.withLeases = client.cache(name, keys, Codec.stored()).blocking();
         this.values = values;
     }
 
@@ -33,20 +43,33 @@ final class StoredEntries<K, V> {
     Held<V> get(K key) {
         Read<byte[]> read = cache.read(key);
         return read.value()
-                .map(bytes -> new Held<>(bytes, values.decode(bytes), read.expiresAt()))
+                .flatMap(bytes -> decoded(key, bytes).map(value -> new Held<>(bytes, value, read.expiresAt())))
                 .orElse(null);
     }
 
-    /** Returns those of some keys that hold a value. */
-    Map<K, V> getAll(Collection<? extends K> wanted) {
-        Map<K, V> found = new HashMap<>();
+    /** A value whose class has changed is removed: it could be neither read nor replaced. */
+    private Optional<V> decoded(K key, byte[] bytes) {
+        try {
+            return Optional.of(values.decode(bytes));
+        } catch (RuntimeException e) {
+            LOG.warn("a value cannot be read any more, and is removed: {}", e.toString());
+            cache.remove(key, bytes);
+            return Optional.empty();
+        }
+    }
+
+    /** Returns those of some keys that hold a value, without their expiries. */
+    Map<K, Held<V>> getAll(Collection<? extends K> wanted) {
+        Map<K, Held<V>> found = new HashMap<>();
         Batch<K, byte[]> batch = cache.getAll(wanted);
-        batch.done().forEach((key, bytes) -> found.put(key, values.decode(bytes)));
+        batch.done()
+                .forEach((key, bytes) -> decoded(key, bytes)
+                        .ifPresent(value -> found.put(key, new Held<>(bytes, value, Optional.empty()))));
         // One answer has no room for many large values: the others are asked for alone.
         for (K key : batch.failed().keySet()) {
             Held<V> held = get(key);
             if (held != null) {
-                found.put(key, held.value());
+                found.put(key, held);
             }
         }
         return found;
@@ -85,6 +108,15 @@ final class StoredEntries<K, V> {
         return cache.remove(key, held.bytes()).applied();
     }
 
+    /** Keeps a load that is under way for a key from being stored. Returns false when the key has got a value since it was read. */
+    boolean cancelLoad(K key) {
+        byte[] entry = withLeases.get(key).orElse(null);
+        if (entry == null || !Marker.isLease(entry)) {
+            return entry == null || Marker.is(entry);
+        }
+        return withLeases.remove(key, entry).applied();
+    }
+
     void clear() {
         cache.clear();
     }
@@ -101,7 +133,7 @@ final class StoredEntries<K, V> {
                 .orElse(ExpiryRules.NEVER);
     }
 
-    private static CallOptions lasting(Duration timeToLive) {
+    static CallOptions lasting(Duration timeToLive) {
         return timeToLive.equals(ExpiryRules.NEVER)
                 ? CallOptions.DEFAULT.withoutExpiry()
                 : CallOptions.DEFAULT.withTimeToLive(timeToLive);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterators;
+import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CallOptions;
@@ -14,7 +15,9 @@ import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.kernel.Storage;
 import io.murmur.kernel.Uses;
+import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.ReservedKey;
+import io.murmur.kernel.feed.FollowerEntry;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import java.io.PrintWriter;
@@ -23,6 +26,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -193,8 +197,9 @@ class ChangesTest {
         List<EntryChange<String, String>> told = new CopyOnWriteArrayList<>();
         AtomicReference<Flow.Subscription> subscription = new AtomicReference<>();
         List<String> ends = new CopyOnWriteArrayList<>();
-        put("a", "1");
-        put("b", "1");
+        // Of one slot, and so read together.
+        put("{t}a", "1");
+        put("{t}b", "1");
         ChangeFeed<String, String> feed = cache().changes("subscriber");
         feed.subscribe(new Flow.Subscriber<>() {
             @Override
@@ -220,6 +225,17 @@ class ChangesTest {
         });
         Await.until("two are told", () -> told.size() == 2);
         assertThat(told.get(0)).isInstanceOf(EntryChange.StartedOver.class);
+
+        BlockingCache<Key, byte[]> stored = connected
+                .get()
+                .cache("followed", Codec.of(Key::bytes, bytes -> new Key("followed", bytes)), Codec.stored())
+                .blocking();
+        Key group = FollowerEntry.group("followed", "subscriber").key();
+        byte[] before = stored.get(group).orElseThrow();
+        Await.until(
+                "it tells its group that it lives, while a change waits",
+                () -> !Arrays.equals(stored.get(group).orElseThrow(), before));
+        assertThat(told).hasSize(2);
 
         subscription.get().request(1);
         Await.until("the third is told", () -> told.size() == 3);

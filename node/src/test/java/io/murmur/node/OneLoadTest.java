@@ -112,8 +112,15 @@ class OneLoadTest {
 
     private void ask(String key) throws IOException {
         for (Process process : processes) {
-            process.outputWriter().write(key + "\n");
-            process.outputWriter().flush();
+            try {
+                process.outputWriter().write(key + "\n");
+                process.outputWriter().flush();
+            } catch (IOException e) {
+                if (!queries.contains(process.pid())) {
+                    throw e;
+                }
+                // It was killed for its query.
+            }
         }
     }
 
@@ -158,6 +165,23 @@ class OneLoadTest {
             }
         });
         assertThat(queries).hasSize(2);
+    }
+
+    @Test
+    void whenTheProcessThatRefreshesIsKilledOneOtherLoadsAndAllGetTheFormerValueMeanwhile() throws Exception {
+        ask("hot");
+        answers();
+        killsNext.set(true);
+
+        List<String> answers;
+        do {
+            ask("hot");
+            answers = answers();
+            assertThat(answers).allMatch(answer -> answer.matches("killed|(value-[13],?)+ \\d+"));
+        } while (!answers.stream().allMatch(answer -> answer.matches("killed|value-3 .*")));
+
+        assertThat(answers).containsOnlyOnce("killed");
+        assertThat(queries).hasSize(3);
     }
 
     @Test

@@ -59,6 +59,9 @@ final class SpringCache extends AbstractValueAdaptingCache {
             options = options.withTimeToLive(timeToLive)
                     .withStaleWhileRevalidate(own.getStaleWhileRevalidate())
                     .withJitter(own.getJitter());
+        } else if (own.getJitter() != 0 || !own.getStaleWhileRevalidate().isZero()) {
+            throw new IllegalArgumentException("jitter and stale-while-revalidate of the cache '" + name
+                    + "' need spring.murmur.caches." + name + ".time-to-live");
         }
         return doesWithout ? options : options.withoutLoadsWhenAway();
     }

@@ -218,6 +218,14 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
+    void whatRestsOnATimeToLiveIsRefusedWithoutOne() {
+        connected("spring.murmur.caches.people.jitter=0.1")
+                .run(context -> assertThatThrownBy(
+                                () -> context.getBean(People.class).find(1))
+                        .hasStackTraceContaining("need spring.murmur.caches.people.time-to-live"));
+    }
+
+    @Test
     void cachesAreMetered() {
         connected().withBean(SimpleMeterRegistry.class).run(context -> {
             SimpleMeterRegistry registry = context.getBean(SimpleMeterRegistry.class);
