@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -159,6 +160,56 @@ class BackupTest {
             assertThat(type("backup", "remove", backups(), "--backup", names.get(1)))
                     .isZero();
             assertThat(damaged).doesNotExist();
+        }
+    }
+
+    @Test
+    void oneCacheOfAnIncrementalBackupIsRestoredOnThreeNodesInThreeZones() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            type(cluster.node("a"), "cache", "create", "orders");
+            redis.say("SET other 1");
+            redis.say("MURMUR CACHE orders");
+            redis.say("MSET kept 1 changed 1");
+            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            Path first = onlyTable();
+            FileTime fetched = Files.getLastModifiedTime(first);
+            redis.say("SET changed 2");
+            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(out.toString()).doesNotContain("of which 0 B were fetched");
+            assertThat(Files.getLastModifiedTime(first)).isEqualTo(fetched);
+        }
+        try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d", "e", "f");
+                RespClient redis = new RespClient(cluster.node("f").respPort())) {
+            assertThat(type(cluster.node("d"), "backup", "restore", backups(), "--cache", "orders"))
+                    .as(err.toString())
+                    .isZero();
+
+            assertThat(redis.say("EXISTS other")).isEqualTo("0");
+            redis.say("MURMUR CACHE orders");
+            assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
+        }
+    }
+
+    @Test
+    void aDamagedListOfABackupIsNamedAndAUrlIsNoFolder() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a")) {
+            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(type(cluster.node("a"), "backup", "create", "s3://bucket/shop"))
+                    .isEqualTo(1);
+            assertThat(err.toString()).contains("not at a URL");
+        }
+        Path list = Path.of(
+                backups(),
+                "backups",
+                new BackupFolder(Path.of(backups())).names().getFirst() + ".json");
+        String whole = Files.readString(list);
+
+        for (String damaged :
+                List.of(whole.replace("default", "defaulu"), whole.substring(0, whole.length() / 2), "")) {
+            Files.writeString(list, damaged);
+            assertThat(type("backup", "verify", backups())).isEqualTo(1);
+            assertThat(err.toString()).contains(list + " is damaged");
         }
     }
 

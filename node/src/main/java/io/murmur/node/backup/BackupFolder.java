@@ -1,11 +1,15 @@
 package io.murmur.node.backup;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.SavedFile;
 import io.murmur.storage.SavedTables;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackupFolder {
 
     private static final String SUFFIX = ".json";
+    private static final String CHECKSUM = "crc32c";
     private static final String OF_CACHE = "cache-";
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -85,7 +91,7 @@ public final class BackupFolder {
      * Returns a backup.
      *
      * @param name null for the last one
-     * @throws IOException with what there is, when there is no such one
+     * @throws IOException with what there is, when there is no such one; with its path, when its list is damaged
      */
     public Backup read(@Nullable String name) throws IOException {
         List<String> names = names();
@@ -96,14 +102,37 @@ public final class BackupFolder {
             throw new IOException("there is no backup '" + name + "'; there are " + String.join(", ", names));
         }
         String wanted = name == null ? names.get(names.size() - 1) : name;
-        return Backup.of(JSON.readTree(Files.readString(lists.resolve(wanted + SUFFIX))));
+        Path list = lists.resolve(wanted + SUFFIX);
+        try {
+            if (JSON.readTree(Files.readAllBytes(list)) instanceof ObjectNode json) {
+                JsonNode promised = json.remove(CHECKSUM);
+                // The first backups had none.
+                if (promised == null || promised.asLong() == checksum(json)) {
+                    return Backup.of(json);
+                }
+            }
+        } catch (JsonProcessingException e) {
+            throw damaged(list, e);
+        }
+        throw damaged(list, null);
+    }
+
+    private static IOException damaged(Path list, @Nullable Exception cause) {
+        return new IOException(list + " is damaged; move it away, and use another backup", cause);
+    }
+
+    private static long checksum(JsonNode json) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(json.toString().getBytes(StandardCharsets.UTF_8));
+        return checksum.getValue();
     }
 
     /** Writes the list of a backup whose files are all there: from now on it is one. */
     public void write(Backup backup) throws IOException {
         Files.createDirectories(lists);
         Path part = lists.resolve(backup.name() + ".part");
-        Files.writeString(part, backup.toJson().toPrettyString() + "\n");
+        ObjectNode json = backup.toJson();
+        Files.writeString(part, json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n");
         finish(part, lists.resolve(backup.name() + SUFFIX));
     }
 
@@ -188,9 +217,9 @@ public final class BackupFolder {
         void of(SavedTables tables) throws IOException, InterruptedException;
     }
 
-    /** Reads the tables of a backup as one store. */
+    /** Reads the tables of a backup as one store. Writes nothing to this folder. */
     public void read(Backup backup, Reading reading) throws IOException, InterruptedException {
-        Path together = Files.createTempDirectory(tables.getParent(), "reading-");
+        Path together = Files.createTempDirectory("murmur-backup-");
         try {
             Files.createDirectories(together.resolve(SavedTables.name(1, true)).getParent());
             for (int i = 0; i < backup.files().size(); i++) {
@@ -209,9 +238,9 @@ public final class BackupFolder {
 
     private static void link(Path link, Path file) throws IOException {
         try {
-            Files.createLink(link, file);
+            Files.createSymbolicLink(link, file.toAbsolutePath());
         } catch (UnsupportedOperationException | FileSystemException e) {
-            // Some shared folders have no links.
+            // Some file systems have no links.
             Files.copy(file, link);
         }
     }

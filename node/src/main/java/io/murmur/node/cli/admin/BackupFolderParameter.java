@@ -11,6 +11,10 @@ final class BackupFolderParameter {
     private Path folder = Path.of(".");
 
     BackupFolder open() {
+        if (folder.toString().matches("[a-z][a-z0-9]+:/.*")) {
+            throw new IllegalArgumentException(
+                    "backups are kept in a folder, not at a URL: mount the bucket, or copy the folder there afterwards");
+        }
         return new BackupFolder(folder);
     }
 }
