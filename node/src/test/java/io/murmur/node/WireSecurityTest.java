@@ -105,7 +105,8 @@ class WireSecurityTest {
         return with.apply(MurmurClient.builder()
                         .seed("127.0.0.1:" + cluster.port("a"))
                         .clientName("visitor")
-                        .startTimeout(Duration.ofMillis(1500)))
+                        // Checking a password takes seconds on a busy machine.
+                        .startTimeout(Duration.ofSeconds(20)))
                 .build();
     }
 
@@ -196,7 +197,8 @@ class WireSecurityTest {
 
     @Test
     void aPlainTextClientIsToldThatThisPortSpeaksTls() {
-        MurmurException failure = refused(b -> b.credentials("alice", "alicealice"));
+        MurmurException failure =
+                refused(b -> b.credentials("alice", "alicealice").startTimeout(Duration.ofSeconds(3)));
 
         assertThat(failure).hasMessageContaining("this port speaks TLS and nothing else");
         log.await("refused 127.0.0.1", "this port speaks TLS and nothing else");

@@ -17,6 +17,7 @@ import io.murmur.node.demo.DemoCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -76,7 +77,19 @@ public final class Main implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         lookNamesUpAnew();
+        chooseLogFormat();
         System.exit(commandLine().execute(arguments));
+    }
+
+    /**
+     * Has Logback go by Murmur's file, unless it finds another. To be called before anything is logged. That file is not where Logback looks by itself: it would
+     * take over the logs of applications that start a node in their tests.
+     */
+    static void chooseLogFormat() {
+        if (Stream.of("logback.xml", "logback-test.xml")
+                .allMatch(name -> ClassLoader.getSystemResource(name) == null)) {
+            System.getProperties().putIfAbsent("logback.configurationFile", "io/murmur/node/logback.xml");
+        }
     }
 
     /** Has this process find out soon when a name gets another address. To be called before any name is looked up: later it has no effect. */

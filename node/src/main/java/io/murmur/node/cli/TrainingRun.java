@@ -10,6 +10,7 @@ import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -20,7 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +59,9 @@ public final class TrainingRun implements AutoCloseable {
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(12_000 + (int) (ProcessHandle.current().pid() % 8_000));
 
+    /** A UDP socket for each port that was handed out, which keeps other processes from handing it out while its node is stopped. */
+    private static final Queue<DatagramSocket> CLAIMS = new ConcurrentLinkedQueue<>();
+
     private final Path folder;
     private final int calls;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
@@ -77,6 +83,7 @@ public final class TrainingRun implements AutoCloseable {
 
     /** @param arguments the folder for the nodes' data, which should be empty */
     public static void main(String[] arguments) throws IOException, InterruptedException {
+        Main.chooseLogFormat();
         try (TrainingRun run = new TrainingRun(Path.of(arguments[0]), CALLS)) {
             run.play();
         }
@@ -139,6 +146,7 @@ public final class TrainingRun implements AutoCloseable {
         while (true) {
             int port = NEXT_PORT.getAndIncrement();
             try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
                 return free.getLocalPort();
             } catch (IOException e) {
                 // Somebody else's; the next.

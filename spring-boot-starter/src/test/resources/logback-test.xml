@@ -1,0 +1,3 @@
+<configuration>
+  <include resource="io/murmur/node/logback.xml"/>
+</configuration>
