@@ -1,6 +1,7 @@
 package io.murmur.benchmarks;
 
 import io.murmur.benchmarks.callers.CallersCommand;
+import io.murmur.benchmarks.drills.DrillsCommand;
 import io.murmur.benchmarks.driver.ClosedLoop;
 import io.murmur.benchmarks.driver.JsonLine;
 import io.murmur.benchmarks.driver.LoadStatistics;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Spec;
             Healing.class,
             BadHours.class,
             CallersCommand.class,
+            DrillsCommand.class,
             LocksCommand.class,
             RedisComparison.class,
             HashCost.class,

@@ -62,7 +62,7 @@ public final class ClusterOptions {
     }
 
     /** The same on hosts of their own. */
-    LocalCluster start(LocalCluster.Hosts hosts) throws IOException, InterruptedException {
+    public LocalCluster start(LocalCluster.Hosts hosts) throws IOException, InterruptedException {
         if (nodes < 1 || shards < 1) {
             throw new IOException("--nodes and --shards must be at least 1");
         }

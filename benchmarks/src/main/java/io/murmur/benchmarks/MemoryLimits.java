@@ -11,7 +11,7 @@ import java.util.List;
  * Limits of memory for nodes, as containers have them: a control group for each, in which another process fills the page cache again and again. Needs root, and version 1 of Linux's
  * control groups.
  */
-final class MemoryLimits implements LocalCluster.Hosts, AutoCloseable {
+public final class MemoryLimits implements LocalCluster.Hosts, AutoCloseable {
 
     private static final String CONTROLLER = ":memory:";
 
@@ -30,14 +30,14 @@ final class MemoryLimits implements LocalCluster.Hosts, AutoCloseable {
     private final int mebibytes;
 
     /** @param folder for the files that fill the page caches */
-    MemoryLimits(int nodes, int mebibytes, Path folder) throws IOException {
+    public MemoryLimits(int nodes, int mebibytes, Path folder) throws IOException {
         this.folder = folder.toAbsolutePath();
         this.mebibytes = mebibytes;
         String own = Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
                 .filter(line -> line.contains(CONTROLLER))
                 .findAny()
-                .orElseThrow(() ->
-                        new IOException("--memory-mib needs version 1 of control groups, which this machine has not"));
+                .orElseThrow(() -> new IOException(
+                        "a limit of memory needs version 1 of control groups, which this machine has not"));
         Path parent = Path.of("/sys/fs/cgroup/memory", own.substring(own.indexOf(CONTROLLER) + CONTROLLER.length()));
         for (int node = 0; node < nodes; node++) {
             groups.add(Files.createDirectory(

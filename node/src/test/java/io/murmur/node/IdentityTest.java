@@ -112,8 +112,10 @@ class IdentityTest {
     }
 
     private Path copied(TestCluster cluster, String name) throws IOException {
-        Path from = cluster.configuration(name).data();
-        Path to = folder.resolve("copy");
+        return copy(cluster.configuration(name).data(), folder.resolve("copy"));
+    }
+
+    static Path copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file).toString()));

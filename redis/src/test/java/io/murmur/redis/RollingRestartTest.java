@@ -92,6 +92,10 @@ class RollingRestartTest {
                     .toList();
 
             awaitMore(counters);
+            Process ioredis = new ProcessBuilder("node/run", "counter.js", Integer.toString(cluster.respPort(0)))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            assertThat(ioredis.inputReader().readLine()).isEqualTo("counting");
             Writers applications = applications(cluster);
             for (int node = 0; node < NODES; node++) {
                 // By then their keys have shown that they route.
@@ -105,6 +109,8 @@ class RollingRestartTest {
                 cluster.awaitReady(node);
                 awaitMore(counters);
             }
+            ioredis.getOutputStream().close();
+            assertThat(ioredis.inputReader().readLine()).isEqualTo("PASSED");
             Map<String, String> written = applications.stop();
             assertThat(applications.errors()).isEmpty();
             assertThat(written).isNotEmpty();

@@ -16,7 +16,7 @@ import java.util.List;
  * <p>Each host is a {@code cat} in a namespace of its own, which ends when its standard input does. A node's death leaves its host there,
  * which refuses connections then, as a machine does whose process has died.
  */
-final class Networks implements LocalCluster.Hosts, AutoCloseable {
+public final class Networks implements LocalCluster.Hosts, AutoCloseable {
 
     /** Of the range for benchmarks of networks (RFC 2544), which no other network has. */
     private static final String NETWORK = "198.18.71.";
@@ -33,7 +33,7 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
     private final Path names = Files.createTempFile("murmur-hosts-", "");
 
     /** @param nodes how many hosts there are */
-    Networks(int nodes) throws IOException, InterruptedException {
+    public Networks(int nodes) throws IOException, InterruptedException {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw new IOException(
                     "each node gets a network of its own, which only root can make: run this as root, on Linux");
@@ -102,12 +102,27 @@ final class Networks implements LocalCluster.Hosts, AutoCloseable {
         return all;
     }
 
+    /** Returns the same hosts, known by their addresses. */
+    public LocalCluster.Hosts withoutNames() {
+        return new LocalCluster.Hosts() {
+            @Override
+            public String address(int node) {
+                return Networks.this.address(node);
+            }
+
+            @Override
+            public List<String> run(int node, List<String> command) {
+                return Networks.this.run(node, command);
+            }
+        };
+    }
+
     /** Drops all that a host sends and is sent, without a word to anybody. */
-    void cut(int node) throws IOException, InterruptedException {
+    public void cut(int node) throws IOException, InterruptedException {
         run("bridge", "link", "set", "dev", port(node), "state", String.valueOf(DISABLED));
     }
 
-    void mend(int node) throws IOException, InterruptedException {
+    public void mend(int node) throws IOException, InterruptedException {
         run("bridge", "link", "set", "dev", port(node), "state", String.valueOf(FORWARDING));
     }
 
