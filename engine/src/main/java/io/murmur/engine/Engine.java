@@ -37,6 +37,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -446,9 +447,9 @@ public final class Engine implements Receiver {
 
     // ---- for those who look
 
-    /** Counts the keys of a cache that this node itself holds; completes on any thread. */
-    public CompletableFuture<KeyCount> count(String cache) {
-        return census.of(cache);
+    /** Counts the keys that this node itself holds, by cache; completes on any thread. */
+    public CompletableFuture<Map<String, KeyCount>> keyCounts() {
+        return census.counts();
     }
 
     /** Returns the shard that a key belongs to. */

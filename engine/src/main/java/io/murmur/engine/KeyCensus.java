@@ -5,10 +5,10 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.quorum.ShardSample;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +29,9 @@ final class KeyCensus {
     private final Clock clock;
     private final List<EngineShard> shards;
     private final Supplier<@Nullable Ring> rings;
-    private final Map<String, Taken> byCache = new ConcurrentHashMap<>();
+    private volatile @Nullable Taken last;
 
-    private record Taken(long nanos, CompletableFuture<KeyCount> count) {}
+    private record Taken(long nanos, CompletableFuture<Map<String, KeyCount>> counts) {}
 
     /**
      * @param shards of this node
@@ -44,56 +44,73 @@ final class KeyCensus {
         this.rings = rings;
     }
 
-    /** Those of a cache; completes on any loop. */
-    CompletableFuture<KeyCount> of(String cache) {
+    /** Returns the counts of the caches that have keys, by name; completes on any loop. */
+    CompletableFuture<Map<String, KeyCount>> counts() {
         long now = clock.monotonicNanos();
-        return byCache.compute(
-                        cache,
-                        (name, last) ->
-                                last != null && now - last.nanos() < KEPT_NANOS ? last : new Taken(now, take(name)))
-                .count();
+        Taken taken = last;
+        if (taken == null || now - taken.nanos() >= KEPT_NANOS) {
+            taken = new Taken(now, take());
+            last = taken;
+        }
+        return taken.counts();
     }
 
-    private CompletableFuture<KeyCount> take(String cache) {
+    private CompletableFuture<Map<String, KeyCount>> take() {
         Ring ring = rings.get();
         if (ring == null) {
-            return CompletableFuture.completedFuture(KeyCount.NONE);
+            return CompletableFuture.completedFuture(Map.of());
         }
-        List<CompletableFuture<KeyCount>> counts = shards.stream()
-                .map(shard -> {
-                    CompletableFuture<KeyCount> count = new CompletableFuture<>();
-                    shard.loop()
-                            .execute(() -> ShardSample.take(
-                                    shard.storage(),
-                                    clock,
-                                    shard.loop(),
-                                    ring,
-                                    partition -> partition % shards.size() == shard.index()
-                                            && ring.isOwner(self, partition, ring.replicas()),
-                                    name -> true,
-                                    0,
-                                    ENOUGH,
-                                    found -> count.complete(found == null ? KeyCount.NONE : count(found, cache))));
-                    return count;
-                })
-                .toList();
-        return CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> counts.stream().map(CompletableFuture::join).reduce(KeyCount.NONE, KeyCount::plus));
+        List<CompletableFuture<Map<String, KeyCount>>> ofShards =
+                shards.stream().map(shard -> take(shard, ring)).toList();
+        return CompletableFuture.allOf(ofShards.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> {
+                    Map<String, KeyCount> all = new HashMap<>();
+                    ofShards.forEach(
+                            one -> one.join().forEach((cache, count) -> all.merge(cache, count, KeyCount::plus)));
+                    return all;
+                });
     }
 
-    private KeyCount count(ShardSample.Found found, String cache) {
+    private CompletableFuture<Map<String, KeyCount>> take(EngineShard shard, Ring ring) {
+        CompletableFuture<Map<String, KeyCount>> counts = new CompletableFuture<>();
+        shard.loop()
+                .execute(() -> ShardSample.take(
+                        shard.storage(),
+                        clock,
+                        shard.loop(),
+                        ring,
+                        partition -> partition % shards.size() == shard.index()
+                                && ring.isOwner(self, partition, ring.replicas()),
+                        name -> true,
+                        0,
+                        ENOUGH,
+                        found -> counts.complete(found == null ? Map.of() : count(found))));
+        return counts;
+    }
+
+    private Map<String, KeyCount> count(ShardSample.Found found) {
+        Map<String, KeyCount> counts = new HashMap<>();
+        found.byCache().forEach((cache, values) -> counts.put(cache, count(values, found.times())));
+        return counts;
+    }
+
+    /** @param times how many values each of these stands for */
+    private KeyCount count(List<ShardSample.Value> values, double times) {
         long now = clock.wallMillis();
+        long bytes = 0;
         long expiring = 0;
         double lifeMillis = 0;
-        for (ShardSample.Value value : found.of(cache)) {
+        for (ShardSample.Value value : values) {
+            bytes += value.bytes();
             if (value.expiresAtMillis() != Cell.NEVER) {
                 expiring++;
                 lifeMillis += value.expiresAtMillis() - now;
             }
         }
         return new KeyCount(
-                Math.round(found.of(cache).size() * found.times()),
-                Math.round(expiring * found.times()),
-                lifeMillis * found.times());
+                Math.round(values.size() * times),
+                Math.round(bytes * times),
+                Math.round(expiring * times),
+                lifeMillis * times);
     }
 }

@@ -13,13 +13,21 @@ import io.murmur.engine.EngineShard;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import io.murmur.quorum.CacheUse;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +65,7 @@ class BoundedCacheTest {
                             .count())
                     .isLessThan(OLDEST);
             assertThat(cache.get("key-" + (WRITTEN - 1), QUORUM)).contains("value");
-            assertThat(list(cluster.node("a")))
+            assertThat(type(cluster.node("a"), "list"))
                     .containsPattern(
                             "default +3 +[0-9]+ +[0-9.]+ % +[0-9.]+ % +[0-9.]+ % +[0-9]+ +[0-9.]+ KiB +[0-9.]+ % +lfu +[0-9]+");
             cache.put("key-0", "new", QUORUM);
@@ -134,11 +142,92 @@ class BoundedCacheTest {
         }
     }
 
-    private static String list(Node asked) {
+    @Test
+    void theBudgetOfANodeIsSharedByItsCachesAndRedisClientsSeeIt() throws Exception {
+        try (TestCluster cluster =
+                new TestCluster(folder, List.of("a"), Map.of("max-bytes", "64KiB", "caches", "default,locks"))) {
+            cluster.start("a");
+            cluster.awaitConnected();
+            try (RespClient redis = new RespClient(cluster.node("a").respPort())) {
+                redis.say("MURMUR CACHE locks");
+                assertThat(redis.say("CONFIG GET maxmemory*"))
+                        .isEqualTo("[\"maxmemory\", \"65536\", \"maxmemory-policy\", \"allkeys-lfu\"]");
+                assertThat(redis.say("CONFIG SET maxmemory 17179869185gb"))
+                        .contains("as 512mb or 2gb", "not '17179869185gb'");
+                assertThat(redis.say("CONFIG SET maxmemory-policy noeviction")).isEqualTo("OK");
+                for (int key = 0; key < 50; key++) {
+                    redis.say("SET lock-" + key + " mine");
+                }
+                redis.say("MURMUR CACHE default");
+                for (int key = 0; key < 300; key++) {
+                    assertThat(redis.say("SET key-" + key + " " + "x".repeat(500)))
+                            .isEqualTo("OK");
+                }
+
+                Await.until(
+                        "the node is within its budget",
+                        () -> use(cluster, "a").evicted() > 0 && info(redis, "used_memory") <= 65_536);
+
+                assertThat(info(redis, "evicted_keys")).isPositive();
+                assertThat(redis.say("INFO memory"))
+                        .containsPattern(
+                                "murmur_cache_memory_locks:keys=50,bytes=\\d+,maxmemory=65536,policy=noeviction");
+            }
+        }
+    }
+
+    @Test
+    void hitsMissesAndExpiriesAreToldForTheNodeAndForEachCache() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            Node node = cluster.node("a");
+            type(node, "create", "sessions");
+            assertThat(type(node, "set", "sessions", "--max-bytes", "1MiB"))
+                    .contains("holds more than that evicts now, in the background");
+            long hitsBefore = info(redis, "keyspace_hits");
+            redis.say("SET other value");
+            redis.say("GET other");
+            redis.say("MURMUR CACHE sessions");
+            redis.say("SET kept value");
+            redis.say("SET brief value PX 1");
+            long written = System.nanoTime();
+            Await.until("it has expired", () -> System.nanoTime() - written > 1_000_000_000L);
+            redis.say("MGET kept brief never");
+
+            assertThat(redis.say("INFO stats"))
+                    .contains("murmur_cache_stats_sessions:hits=1,misses=2,expired=1,evicted=0");
+            assertThat(info(redis, "keyspace_hits")).isEqualTo(hitsBefore + 2);
+            assertThat(info(redis, "expired_keys")).isEqualTo(1);
+            assertThat(type(node, "show", "sessions")).containsPattern("hits +33.3 %");
+            try (InputStream metrics = URI.create("http://127.0.0.1:" + node.httpPort() + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+                        .contains(
+                                "murmur_cache_hits_total{cache=\"sessions\"} 1",
+                                "murmur_cache_expired_total{cache=\"sessions\"} 1",
+                                "murmur_cache_forecast_twice_hits_total{cache=\"sessions\"} ");
+            }
+        }
+    }
+
+    private static long info(RespClient redis, String field) {
+        try {
+            Matcher line = Pattern.compile(field + ":(\\d+)").matcher(redis.say("INFO"));
+            assertThat(line.find()).isTrue();
+            return Long.parseLong(line.group(1));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Types a command about caches, and returns what it prints. */
+    private static String type(Node asked, String... words) {
+        List<String> all = new ArrayList<>(List.of("cache"));
+        all.addAll(List.of(words));
+        all.addAll(List.of("--http", "127.0.0.1:" + asked.httpPort()));
         StringWriter out = new StringWriter();
-        assertThat(Main.commandLine()
-                        .setOut(new PrintWriter(out))
-                        .execute("cache", "list", "--http", "127.0.0.1:" + asked.httpPort()))
+        assertThat(Main.commandLine().setOut(new PrintWriter(out)).execute(all.toArray(String[]::new)))
                 .isZero();
         return out.toString();
     }

@@ -63,11 +63,13 @@ class EvictingProcessesTest {
             cluster.start(KILLED);
             cluster.awaitReady(KILLED);
             cluster.awaitReady(0);
-            // Whatever has become of it, its caller clears once more.
             Await.until("the clear has ended", PATIENCE, broken::isDone);
-            cache(client, CLEARED)
-                    .clear(CallOptions.DEFAULT.withTimeout(PATIENCE))
-                    .join();
+            // One that was acknowledged has to hold by itself.
+            if (broken.isCompletedExceptionally()) {
+                cache(client, CLEARED)
+                        .clear(CallOptions.DEFAULT.withTimeout(PATIENCE))
+                        .join();
+            }
             for (String name : EVICTING) {
                 Await.until(name + " is within its budget", PATIENCE, () -> count(client, name) <= BUDGET);
             }

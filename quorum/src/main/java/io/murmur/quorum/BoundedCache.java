@@ -104,7 +104,7 @@ final class BoundedCache {
 
     CacheUse use() {
         return new CacheUse(
-                0, 0, Math.round(entries), Math.round(bytes), evicted, evictedAgeMillis, CacheUse.Forecast.NONE);
+                0, 0, 0, Math.round(entries), Math.round(bytes), evicted, evictedAgeMillis, CacheUse.Forecast.NONE);
     }
 
     /** Returns whether values have gone one by one of late. */

@@ -5,6 +5,7 @@ package io.murmur.quorum;
  *
  * @param hits keys that were read through this node, and found
  * @param misses keys that were read through it, and not found
+ * @param expired those of the misses that found a value whose time to live was over
  * @param entries values that it holds now, about; 0 where the cache has no budget
  * @param bytes of them, as {@link io.murmur.kernel.CacheBudget#bytesOf} counts them
  * @param evicted values that it has evicted, on all their owners, about
@@ -12,9 +13,16 @@ package io.murmur.quorum;
  * @param forecast what another budget would change
  */
 public record CacheUse(
-        long hits, long misses, long entries, long bytes, long evicted, long evictedAgeMillis, Forecast forecast) {
+        long hits,
+        long misses,
+        long expired,
+        long entries,
+        long bytes,
+        long evicted,
+        long evictedAgeMillis,
+        Forecast forecast) {
 
-    public static final CacheUse NONE = new CacheUse(0, 0, 0, 0, 0, 0, Forecast.NONE);
+    public static final CacheUse NONE = new CacheUse(0, 0, 0, 0, 0, 0, 0, Forecast.NONE);
 
     /**
      * Hits of some reads, with other budgets.
@@ -38,6 +46,7 @@ public record CacheUse(
         return new CacheUse(
                 hits + other.hits,
                 misses + other.misses,
+                expired + other.expired,
                 entries + other.entries,
                 bytes + other.bytes,
                 evicted + other.evicted,

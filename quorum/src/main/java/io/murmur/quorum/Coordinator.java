@@ -221,6 +221,9 @@ final class Coordinator {
             return false;
         }
         counters.read(key, visible != null);
+        if (visible == null) {
+            counters.missed(key, cell);
+        }
         SharedUses.share(this, key, visible, placement, 1 << placement.self);
         caller.answer(new ClientReply.Value(visible, cell == null ? null : cell.version(), 1), null);
         return true;

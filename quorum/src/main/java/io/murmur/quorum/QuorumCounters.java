@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.ReservedKey;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ final class QuorumCounters {
         final String cache;
         long found;
         long missed;
+        long expired;
 
         @Nullable
         BudgetForecast forecast;
@@ -70,6 +72,13 @@ final class QuorumCounters {
             ofCache.found++;
         } else {
             ofCache.missed++;
+        }
+    }
+
+    /** Counts a miss as an expiry, if the cell that it has met is a value. */
+    void missed(Key key, @Nullable Cell met) {
+        if (met instanceof Cell.Live && !Cell.isGhost(met) && !ReservedKey.is(key)) {
+            hits(key).expired++;
         }
     }
 
@@ -107,6 +116,7 @@ final class QuorumCounters {
                         one -> new CacheUse(
                                 one.found,
                                 one.missed,
+                                one.expired,
                                 0,
                                 0,
                                 0,

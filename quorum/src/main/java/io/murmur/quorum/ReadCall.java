@@ -88,6 +88,9 @@ final class ReadCall {
     /** @param holders owners that hold the cell */
     void answer(@Nullable Cell cell, int holders) {
         Cell.Live visible = Cell.visible(cell, coordinator.environment.clock().wallMillis());
+        if (visible == null && isUse) {
+            coordinator.counters.missed(track.key, cell);
+        }
         GroupLock lock = GroupLock.of(visible);
         if (lock != null && !Coordinator.asksOneAlone(track.level)) {
             inOrder();

@@ -10,6 +10,7 @@ import io.murmur.engine.KeyReplicas;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Caches;
 import io.murmur.kernel.KeyEvent;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.ReservedKey;
@@ -441,13 +442,18 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     }
 
     @Override
-    public CompletableFuture<KeyCount> keys(String cache) {
-        return engine.count(cache);
+    public Caches caches() {
+        return node.caches();
     }
 
     @Override
-    public CompletableFuture<CacheUse> use(String cache) {
-        return EngineShard.cacheUses(node.shards()).thenApply(uses -> uses.getOrDefault(cache, CacheUse.NONE));
+    public CompletableFuture<Map<String, KeyCount>> keys() {
+        return engine.keyCounts();
+    }
+
+    @Override
+    public CompletableFuture<Map<String, CacheUse>> uses() {
+        return EngineShard.cacheUses(node.shards());
     }
 
     @Override

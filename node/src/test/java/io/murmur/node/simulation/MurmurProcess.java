@@ -6,6 +6,7 @@ import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Interception;
+import io.murmur.engine.KeyCount;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
 import io.murmur.gossip.GossipSettings;
@@ -517,7 +518,9 @@ final class MurmurProcess implements SimulatedProcess {
 
     @Override
     public void count(String cache, LongConsumer then) {
-        engine.count(cache).thenAccept(count -> then.accept(count.keys()));
+        engine.keyCounts()
+                .thenAccept(counts ->
+                        then.accept(counts.getOrDefault(cache, KeyCount.NONE).keys()));
     }
 
     @Override

@@ -47,10 +47,24 @@ final class CacheSetCommand implements Callable<Integer> {
         JsonNode cache = node.changeCache(change);
         PrintWriter out = spec.commandLine().getOut();
         CacheTable.print(cache, out);
-        if (CacheTable.full(cache) > 1 && !cache.path("eviction").asText().equals("none")) {
-            out.println("the node holds more than that, and evicts now, in the background");
+        if (change.has("max-bytes") || change.has("max-entries")) {
+            out.print(notice(cache));
             out.flush();
         }
         return 0;
+    }
+
+    /** A cache is measured only while it has a budget, so of a first one the node cannot say yet whether it is passed. */
+    private static String notice(JsonNode cache) {
+        if (!cache.has("eviction")) {
+            return "";
+        }
+        String then = cache.path("eviction").asText().equals("none")
+                ? "refuses writes until enough is deleted"
+                : "evicts now, in the background";
+        return CacheTable.full(cache) > 1
+                ? "the node holds more than that, and " + then + "\n"
+                : "a node that holds more than that " + then + "; see ./murmur cache show "
+                        + cache.path("name").asText() + "\n";
     }
 }

@@ -62,9 +62,10 @@ final class CacheTable {
         return !bound.isNumber() ? "-" : name.equals("maxBytes") ? TextTable.bytes(bound.asLong()) : bound.asText();
     }
 
-    /** Returns how much of its budget a cache takes; 0 without a budget. */
+    /** Returns how much a cache takes of its budget, or of the node's if that is more; 0 without either. */
     static double full(JsonNode cache) {
-        return Math.max(share(cache, "entries", "maxEntries"), share(cache, "bytes", "maxBytes"));
+        double ofBytes = Math.max(share(cache, "bytes", "maxBytes"), share(cache, "bytes", "nodeMaxBytes"));
+        return Math.max(share(cache, "entries", "maxEntries"), ofBytes);
     }
 
     private static double share(JsonNode cache, String used, String most) {

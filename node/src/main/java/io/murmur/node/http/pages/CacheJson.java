@@ -38,12 +38,15 @@ public final class CacheJson {
         Duration timeToLive = cache.timeToLive();
         line.put("timeToLiveSeconds", timeToLive == null ? null : (Double) (timeToLive.toMillis() / 1e3));
         line.put("events", KeyEvent.letters(cache.events()));
-        line.put("hits", use.hits()).put("misses", use.misses());
+        line.put("hits", use.hits()).put("misses", use.misses()).put("expired", use.expired());
         CacheBudget budget = cache.budget();
         if (caches.isBounded(cache)) {
             line.put("eviction", budget.eviction().name().toLowerCase(Locale.ROOT));
             line.put("maxBytes", budget.maxBytes() == Long.MAX_VALUE ? null : (Long) budget.maxBytes());
             line.put("maxEntries", budget.maxEntries() == Long.MAX_VALUE ? null : (Long) budget.maxEntries());
+            if (caches.maxBytes() != Long.MAX_VALUE) {
+                line.put("nodeMaxBytes", caches.maxBytes());
+            }
             line.put("bytes", use.bytes()).put("entries", use.entries()).put("evicted", use.evicted());
             line.put("evictedAgeSeconds", use.evictedAgeMillis() == 0 ? null : (Double) (use.evictedAgeMillis() / 1e3));
             CacheUse.Forecast forecast = use.forecast();

@@ -373,6 +373,13 @@ final class Metrics {
         samples.forEach(sample -> sample.caches().forEach((name, use) -> all.merge(name, use, CacheUse::plus)));
         caches(page, all, "murmur_cache_hits_total", "counter", "Keys read and found, by cache.", CacheUse::hits);
         caches(page, all, "murmur_cache_misses_total", "counter", "Keys read and not found.", CacheUse::misses);
+        caches(
+                page,
+                all,
+                "murmur_cache_expired_total",
+                "counter",
+                "Misses that met an expired value.",
+                CacheUse::expired);
         Map<String, CacheUse> bounded = new TreeMap<>(all);
         bounded.keySet().removeIf(name -> !isBounded(name));
         caches(
@@ -391,6 +398,27 @@ final class Metrics {
                 "gauge",
                 "How old the values were that were evicted last.",
                 use -> use.evictedAgeMillis() / 1000);
+        caches(
+                page,
+                bounded,
+                "murmur_cache_forecast_reads_total",
+                "counter",
+                "Reads that were tried with other budgets.",
+                use -> use.forecast().reads());
+        caches(
+                page,
+                bounded,
+                "murmur_cache_forecast_half_hits_total",
+                "counter",
+                "Hits of those with half the budget.",
+                use -> use.forecast().hitsOfHalf());
+        caches(
+                page,
+                bounded,
+                "murmur_cache_forecast_twice_hits_total",
+                "counter",
+                "Hits of those with twice the budget.",
+                use -> use.forecast().hitsOfTwice());
     }
 
     private boolean isBounded(String cache) {

@@ -78,8 +78,10 @@ public final class ScanCommands implements CommandGroup {
                 Command.reading("dbsize", 1, none, "1.0.0", "Counts all keys.", this::count)
                         .with(Flag.FAST),
                 Command.reading("randomkey", 1, none, "1.0.0", "Returns some key.", this::randomKey),
-                Command.writing("flushall", -1, none, "1.0.0", "Deletes all keys.", this::flush),
-                Command.writing("flushdb", -1, none, "1.0.0", "Deletes all keys.", this::flush));
+                Command.writing(
+                        "flushall", -1, none, "1.0.0", "Deletes all keys of the connection's cache.", this::flush),
+                Command.writing(
+                        "flushdb", -1, none, "1.0.0", "Deletes all keys of the connection's cache.", this::flush));
     }
 
     // ---- SCAN

@@ -54,8 +54,9 @@ final class ConfigTable {
         table.put("latency-tracking", "yes");
         table.put("latency-tracking-info-percentiles", "50 99 99.9");
         table.put("maxclients", Integer.toString(clients.maxCount()));
-        table.put("maxmemory", Long.toString(MemoryWords.maxMemory(cache)));
-        table.put("maxmemory-policy", MemoryWords.policy(cache));
+        MemoryWords memory = new MemoryWords(facts.caches(), cache);
+        table.put(MemoryWords.MAX_MEMORY, Long.toString(memory.maxMemory()));
+        table.put(MemoryWords.POLICY, memory.policy());
         table.put("min-replicas-to-write", "0");
         table.put(EVENTS, KeyEvent.letters(cache.events()));
         table.put("port", Integer.toString(facts.respPort()));

@@ -1,15 +1,12 @@
 package io.murmur.node.redis.server;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.engine.KeyCount;
-import io.murmur.kernel.CacheSettings;
 import io.murmur.node.redis.Channels.Kind;
 import io.murmur.node.redis.ClientLine;
 import io.murmur.node.redis.Clients;
 import io.murmur.node.redis.Statistics;
 import io.murmur.node.redis.watch.CommandTimes;
 import io.murmur.node.redis.watch.Throughput;
-import io.murmur.quorum.CacheUse;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.Collection;
@@ -46,15 +43,7 @@ final class InfoPage {
     private final Statistics statistics;
     private final Collection<ClientLine> connected;
     private final long pendingCalls;
-    private final OfCache cache;
-
-    /**
-     * What is known of the client's cache.
-     *
-     * @param keys that this node holds
-     * @param use of this node
-     */
-    record OfCache(CacheSettings settings, KeyCount keys, CacheUse use) {}
+    private final CacheInfo caches;
 
     InfoPage(
             NodeFacts facts,
@@ -62,13 +51,13 @@ final class InfoPage {
             Collection<ClientLine> connected,
             Statistics statistics,
             long pendingCalls,
-            OfCache cache) {
+            CacheInfo caches) {
         this.facts = facts;
         this.clients = clients;
         this.connected = connected;
         this.statistics = statistics;
         this.pendingCalls = pendingCalls;
-        this.cache = cache;
+        this.caches = caches;
     }
 
     /** @param wanted sections in small letters; none for the usual ones */
@@ -126,7 +115,7 @@ final class InfoPage {
                 statistics.errors().forEach((code, count) -> lines.put("errorstat_" + code, "count=" + count));
             case "commandstats" -> commands(lines);
             case "latencystats" -> latencies(lines);
-            default -> keyspace(lines);
+            default -> caches.addKeyspace(lines);
         }
         return lines;
     }
@@ -168,8 +157,11 @@ final class InfoPage {
 
     private void memory(Map<String, Object> lines) {
         MemoryUsage memory = MemoryCommands.heapAndBuffers();
-        lines.put("used_memory", memory.getUsed());
-        lines.put("used_memory_human", human(memory.getUsed()));
+        long budget = caches.budget().maxMemory();
+        // Alerts divide the one by the other.
+        long used = budget == 0 ? memory.getUsed() : caches.budgetedBytes();
+        lines.put("used_memory", used);
+        lines.put("used_memory_human", human(used));
         lines.put("used_memory_rss", memory.getCommitted());
         lines.put("used_memory_rss_human", human(memory.getCommitted()));
         long peak = MemoryCommands.peakBytes();
@@ -180,11 +172,11 @@ final class InfoPage {
             lines.put("total_system_memory", system.getTotalMemorySize());
             lines.put("total_system_memory_human", human(system.getTotalMemorySize()));
         }
-        long budget = MemoryWords.maxMemory(cache.settings());
         lines.put("maxmemory", budget);
         lines.put("maxmemory_human", human(budget));
-        lines.put("maxmemory_policy", MemoryWords.policy(cache.settings()));
+        lines.put("maxmemory_policy", caches.budget().policy());
         lines.put("mem_allocator", "jvm");
+        caches.addMemory(lines);
     }
 
     private static String human(long bytes) {
@@ -220,9 +212,7 @@ final class InfoPage {
         lines.put("instantaneous_input_kbps", kilobytes(perSecond.bytesIn()));
         lines.put("instantaneous_output_kbps", kilobytes(perSecond.bytesOut()));
         lines.put("rejected_connections", statistics.refusedConnections());
-        lines.put("evicted_keys", cache.use().evicted());
-        lines.put("keyspace_hits", cache.use().hits());
-        lines.put("keyspace_misses", cache.use().misses());
+        caches.addStats(lines);
         lines.put("murmur_memory_hits", facts.memoryHits());
         lines.put("murmur_memory_misses", facts.memoryMisses());
         lines.put("pubsub_channels", clients.channels().names(Kind.CHANNEL).size());
@@ -246,15 +236,6 @@ final class InfoPage {
         lines.put("master_failover_state", "no-failover");
         lines.put("master_replid", RedisTopology.id(facts.id()));
         lines.put("master_repl_offset", 0);
-    }
-
-    /** As of a database without keys nothing is said. */
-    private void keyspace(Map<String, Object> lines) {
-        KeyCount keys = cache.keys();
-        if (keys.keys() > 0) {
-            lines.put(
-                    "db0", "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
-        }
     }
 
     private void cpu(Map<String, Object> lines) {

@@ -1,7 +1,9 @@
 package io.murmur.node.redis.server;
 
+import com.google.common.math.LongMath;
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Caches;
 import io.murmur.node.redis.CommandRefusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,16 +40,26 @@ final class MemoryWords {
             "gb",
             1L << 30);
 
-    private MemoryWords() {}
+    private final Caches caches;
+    private final CacheSettings cache;
 
-    /** Returns how many bytes of a cache each node may hold; 0 for no bound. */
-    static long maxMemory(CacheSettings cache) {
-        long maxBytes = cache.budget().maxBytes();
+    MemoryWords(Caches caches, CacheSettings cache) {
+        this.caches = caches;
+        this.cache = cache;
+    }
+
+    /** Returns how many bytes of the cache this node may hold: by the cache's own bound, else by that of the node; 0 for no bound. */
+    long maxMemory() {
+        long maxBytes = hasOwnMaxMemory() ? cache.budget().maxBytes() : caches.maxBytes();
         return maxBytes == Long.MAX_VALUE ? 0 : maxBytes;
     }
 
-    static String policy(CacheSettings cache) {
-        return policy(cache.budget().isBounded() ? cache.budget().eviction() : CacheBudget.Eviction.NONE);
+    boolean hasOwnMaxMemory() {
+        return cache.budget().maxBytes() != Long.MAX_VALUE;
+    }
+
+    String policy() {
+        return policy(caches.isBounded(cache) ? cache.budget().eviction() : CacheBudget.Eviction.NONE);
     }
 
     private static String policy(CacheBudget.Eviction eviction) {
@@ -73,14 +85,17 @@ final class MemoryWords {
      *
      * @param said by {@link #MAX_MEMORY} and {@link #POLICY}, one of them or both
      */
-    static List<String> budget(CacheSettings cache, Map<String, String> said) {
-        long maxMemory = said.containsKey(MAX_MEMORY) ? bytes(said.get(MAX_MEMORY)) : maxMemory(cache);
-        String policy = said.getOrDefault(POLICY, policy(cache)).toLowerCase(Locale.ROOT);
+    List<String> budget(Map<String, String> said) {
+        String policy = said.getOrDefault(POLICY, policy()).toLowerCase(Locale.ROOT);
         CacheBudget.Eviction eviction = eviction(policy);
         List<String> words = new ArrayList<>();
-        words.add("max-bytes=" + (maxMemory == 0 ? "none" : maxMemory + "B"));
-        boolean isBounded = maxMemory != 0 || cache.budget().maxEntries() != Long.MAX_VALUE;
-        if (isBounded) {
+        boolean hasMaxMemory = hasOwnMaxMemory();
+        if (said.containsKey(MAX_MEMORY)) {
+            long maxMemory = bytes(said.get(MAX_MEMORY));
+            hasMaxMemory = maxMemory != 0;
+            words.add("max-bytes=" + (hasMaxMemory ? maxMemory + "B" : "none"));
+        }
+        if (hasMaxMemory || cache.budget().maxEntries() != Long.MAX_VALUE || caches.maxBytes() != Long.MAX_VALUE) {
             words.add("eviction=" + eviction.name().toLowerCase(Locale.ROOT));
         } else if (eviction != CacheBudget.Eviction.NONE && said.containsKey(POLICY)) {
             throw refusal(
@@ -93,10 +108,15 @@ final class MemoryWords {
 
     private static long bytes(String text) {
         Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
-        if (!size.matches()) {
-            throw refusal(MAX_MEMORY, "argument must be a memory value");
+        long bytes = size.matches()
+                ? LongMath.saturatedMultiply(Long.parseLong(size.group(1)), UNITS.getOrDefault(size.group(2), 1L))
+                : Long.MAX_VALUE;
+        if (bytes == Long.MAX_VALUE) {
+            throw refusal(
+                    MAX_MEMORY,
+                    "argument must be a memory value, as 512mb or 2gb, or 0 for no bound; not '" + text + "'");
         }
-        return Long.parseLong(size.group(1)) * UNITS.getOrDefault(size.group(2), 1L);
+        return bytes;
     }
 
     private static CommandRefusal refusal(String name, String why) {

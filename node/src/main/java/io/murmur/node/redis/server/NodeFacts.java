@@ -1,9 +1,11 @@
 package io.murmur.node.redis.server;
 
 import io.murmur.engine.KeyCount;
+import io.murmur.kernel.Caches;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.quorum.CacheUse;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Facts that INFO and CONFIG tell of the node. From any thread. */
@@ -38,11 +40,13 @@ public interface NodeFacts {
     /** Bytes of values and keys on disk and in memory. */
     long storedBytes();
 
-    /** The keys of a cache that this node itself holds; completes on any loop. */
-    CompletableFuture<KeyCount> keys(String cache);
+    Caches caches();
 
-    /** How a cache is used through this node; completes on any loop. */
-    CompletableFuture<CacheUse> use(String cache);
+    /** Returns how many keys this node itself holds, by cache; completes on any loop. */
+    CompletableFuture<Map<String, KeyCount>> keys();
+
+    /** Returns how caches are used through this node, by name; completes on any loop. */
+    CompletableFuture<Map<String, CacheUse>> uses();
 
     /** Calls this node coordinates, that are under way; completes on any loop. */
     CompletableFuture<Long> pendingCalls();

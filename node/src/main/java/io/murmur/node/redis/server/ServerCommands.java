@@ -3,6 +3,7 @@ package io.murmur.node.redis.server;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.KeyEvent;
 import io.murmur.node.CacheAdmin;
+import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Clients;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
@@ -113,9 +114,11 @@ public final class ServerCommands implements CommandGroup {
         for (int place = 1; place < request.size(); place++) {
             sections.add(request.text(place).toLowerCase(Locale.ROOT));
         }
-        CacheSettings cache = call.session().cache();
-        CompletableFuture<InfoPage.OfCache> ofCache = facts.keys(cache.name())
-                .thenCombine(facts.use(cache.name()), (keys, use) -> new InfoPage.OfCache(cache, keys, use));
+        ClientSession session = call.session();
+        CompletableFuture<CacheInfo> ofCache = facts.keys()
+                .thenCombine(
+                        facts.uses(),
+                        (keys, uses) -> new CacheInfo(facts.caches(), session.cache(), session.user(), keys, uses));
         ServerWords.when(
                 facts.pendingCalls()
                         .thenCombine(
@@ -200,7 +203,7 @@ public final class ServerCommands implements CommandGroup {
         }
         CacheSettings cache = call.session().cache();
         if (!budget.isEmpty()) {
-            said.addAll(MemoryWords.budget(cache, budget));
+            said.addAll(new MemoryWords(facts.caches(), cache).budget(budget));
         }
         if (said.isEmpty()) {
             ofNode.forEach(Runnable::run);

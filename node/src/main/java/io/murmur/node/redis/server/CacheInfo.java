@@ -1,0 +1,83 @@
+package io.murmur.node.redis.server;
+
+import io.murmur.engine.KeyCount;
+import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Caches;
+import io.murmur.node.security.Right;
+import io.murmur.node.security.User;
+import io.murmur.quorum.CacheUse;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lines of INFO about caches: sums for the node under Redis' names, and a line for each cache that the client may read.
+ *
+ * @param own the client's cache
+ * @param user null without security
+ * @param counts of what this node holds, by cache
+ * @param uses through this node, by cache
+ */
+record CacheInfo(
+        Caches caches,
+        CacheSettings own,
+        @Nullable User user,
+        Map<String, KeyCount> counts,
+        Map<String, CacheUse> uses) {
+
+    /** Returns the budget of the client's cache. */
+    MemoryWords budget() {
+        return new MemoryWords(caches, own);
+    }
+
+    /** Returns the bytes that count against {@link MemoryWords#maxMemory}. */
+    long budgetedBytes() {
+        return budget().hasOwnMaxMemory()
+                ? held(own).bytes()
+                : caches.all().stream().mapToLong(cache -> held(cache).bytes()).sum();
+    }
+
+    void addMemory(Map<String, Object> lines) {
+        for (CacheSettings cache : readable()) {
+            MemoryWords budget = new MemoryWords(caches, cache);
+            lines.put(
+                    "murmur_cache_memory_" + cache.name(),
+                    "keys=" + held(cache).keys() + ",bytes=" + held(cache).bytes() + ",maxmemory=" + budget.maxMemory()
+                            + ",policy=" + budget.policy());
+        }
+    }
+
+    void addStats(Map<String, Object> lines) {
+        CacheUse all = uses.values().stream().reduce(CacheUse.NONE, CacheUse::plus);
+        lines.put("expired_keys", all.expired());
+        lines.put("evicted_keys", all.evicted());
+        lines.put("keyspace_hits", all.hits());
+        lines.put("keyspace_misses", all.misses());
+        for (CacheSettings cache : readable()) {
+            CacheUse use = uses.getOrDefault(cache.name(), CacheUse.NONE);
+            lines.put(
+                    "murmur_cache_stats_" + cache.name(),
+                    "hits=" + use.hits() + ",misses=" + use.misses() + ",expired=" + use.expired() + ",evicted="
+                            + use.evicted());
+        }
+    }
+
+    /** Adds the client's cache as the one database; nothing when it has no keys, as Redis does. */
+    void addKeyspace(Map<String, Object> lines) {
+        KeyCount keys = held(own);
+        if (keys.keys() > 0) {
+            lines.put(
+                    "db0", "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
+        }
+    }
+
+    private KeyCount held(CacheSettings cache) {
+        return counts.getOrDefault(cache.name(), KeyCount.NONE);
+    }
+
+    private List<CacheSettings> readable() {
+        return caches.all().stream()
+                .filter(cache -> user == null || user.may(Right.READ, cache.name()))
+                .toList();
+    }
+}
