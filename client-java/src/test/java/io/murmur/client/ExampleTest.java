@@ -18,6 +18,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Examples of the documentation compile, run, and do what they seem to do. */
 @Timeout(60)
@@ -36,10 +38,11 @@ class ExampleTest {
         }
     }
 
-    @Test
-    void theExampleOfTheLoadingPageRuns(@TempDir Path folder) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"loading.md", "near-cache.md"})
+    void theExampleOfAPageRuns(String page, @TempDir Path folder) throws Exception {
         Matcher first = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/loading.md")));
+                .matcher(Files.readString(Path.of("../docs", page)));
         assertThat(first.find()).isTrue();
         try (FakeCluster cluster = FakeCluster.of(1)) {
             run(

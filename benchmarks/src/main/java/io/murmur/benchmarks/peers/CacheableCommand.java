@@ -30,9 +30,24 @@ public final class CacheableCommand implements Callable<Integer> {
 
     @Option(
             names = "--seconds",
-            defaultValue = "5",
-            description = "for which each cache is measured, and as many before that (default: ${DEFAULT-VALUE})")
+            defaultValue = "10",
+            description = "for which each cache is measured (default: ${DEFAULT-VALUE})")
     private int seconds;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description = "before that, while four JVMs compile (default: ${DEFAULT-VALUE})")
+    private int warmUpSeconds;
+
+    @Option(
+            names = "--caches",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "murmur,hazelcast,redisson,murmur-near,hazelcast-near,caffeine",
+            description = "(default: ${DEFAULT-VALUE})")
+    private List<String> caches = List.of();
 
     @Option(names = "--keys", defaultValue = "1000", description = "that are asked for (default: ${DEFAULT-VALUE})")
     private int keys;
@@ -56,7 +71,9 @@ public final class CacheableCommand implements Callable<Integer> {
                         "io.murmur.benchmarks.peers.cacheable.CacheableComparison",
                         results.folder().toString(),
                         Integer.toString(seconds),
-                        Integer.toString(keys)))
+                        Integer.toString(keys),
+                        Integer.toString(warmUpSeconds),
+                        String.join(",", caches)))
                 .inheritIO()
                 .start()
                 .waitFor();

@@ -34,12 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationReader {
 
-    /** A key that stands twice in a file would otherwise win over itself in silence. */
-    private static final YAMLMapper YAML = YAMLMapper.builder(YAMLFactory.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .build())
-            .build();
-
     /** Variables of the launcher and of other commands, which a node's environment may well have. */
     private static final Set<String> OF_COMMANDS =
             Set.of("MURMUR_JAVA_OPTIONS", "MURMUR_USER", "MURMUR_PASSWORD", "MURMUR_TOKEN");
@@ -73,7 +67,7 @@ public final class ConfigurationReader {
     private void readFile(Path file) {
         JsonNode root;
         try {
-            root = YAML.readTree(Files.readString(file));
+            root = yaml().readTree(Files.readString(file));
         } catch (NoSuchFileException e) {
             throw new ConfigurationException(
                     "the configuration file " + file + " cannot be read: there is no such file");
@@ -403,5 +397,13 @@ public final class ConfigurationReader {
         }
         caches.putIfAbsent("default", CacheWords.cache("default", List.of(), replicas));
         return caches;
+    }
+
+    /** Made only when there is a file, since that takes a quarter of a second. A key that stands twice would otherwise win over itself in silence. */
+    private static YAMLMapper yaml() {
+        return YAMLMapper.builder(YAMLFactory.builder()
+                        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                        .build())
+                .build();
     }
 }

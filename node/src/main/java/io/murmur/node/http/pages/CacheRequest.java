@@ -1,10 +1,7 @@
 package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.node.http.HttpRefusal;
 import java.util.ArrayList;
@@ -26,11 +23,6 @@ record CacheRequest(
         List<String> settings,
         @Nullable String prefix) {
 
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
-
     private static final String EXAMPLE = "{\"change\": \"create\", \"cache\": \"sessions\", \"ttl\": \"30m\"}";
 
     /** What is to be done with a cache. */
@@ -44,7 +36,7 @@ record CacheRequest(
     static CacheRequest read(String json) throws HttpRefusal {
         JsonNode asked;
         try {
-            asked = JSON.readTree(json);
+            asked = StrictJson.read(json);
         } catch (JsonProcessingException e) {
             throw HttpRefusal.wrong("this is no JSON; a change of a cache is as " + EXAMPLE);
         }

@@ -2,10 +2,7 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
@@ -27,11 +24,6 @@ import org.jspecify.annotations.Nullable;
  * abort. What is not understood is refused, since what else it might have meant moves data. Pure.
  */
 final class ChangeRequest {
-
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
 
     private static final int MAX_NAMED = 8;
 
@@ -60,7 +52,7 @@ final class ChangeRequest {
     static RingChange read(String json, ClusterView view, Ring ring) throws Wrong {
         JsonNode asked;
         try {
-            asked = JSON.readTree(json);
+            asked = StrictJson.read(json);
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
             throw new Wrong("this is no JSON"

@@ -4,10 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -47,11 +44,6 @@ final class ProcessPages implements Pages {
 
     private static final List<String> LEVELS = List.of("OFF", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
     private static final String EXAMPLE = "as {\"logger\": \"io.murmur.node\", \"level\": \"DEBUG\"}";
-
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
 
     private final Executor pageThread;
     private final LongSupplier nanos;
@@ -206,7 +198,7 @@ final class ProcessPages implements Pages {
     private static JsonNode read(String text) throws HttpRefusal {
         JsonNode asked;
         try {
-            asked = JSON.readTree(text);
+            asked = StrictJson.read(text);
         } catch (JsonProcessingException e) {
             throw HttpRefusal.wrong("this is no JSON; a level is set by an object, " + EXAMPLE);
         }

@@ -1,10 +1,7 @@
 package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
 import io.murmur.kernel.ring.NodeId;
@@ -21,11 +18,6 @@ import java.util.TreeSet;
  * Pure.
  */
 final class RepairRequest {
-
-    private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
 
     private static final String EXAMPLE = "as {\"partitions\": [0, 17]}, or {} for all that this node owns";
 
@@ -44,7 +36,7 @@ final class RepairRequest {
     static Collection<Integer> read(String json, Ring ring, NodeId self, Set<String> caches) throws Wrong {
         JsonNode asked;
         try {
-            asked = JSON.readTree(json);
+            asked = StrictJson.read(json);
         } catch (JsonProcessingException e) {
             throw new Wrong("this is no JSON; a repair is asked for " + EXAMPLE);
         }

@@ -55,10 +55,11 @@ final class CacheServers implements AutoCloseable {
         return manager;
     }
 
-    /** Three nodes with three fsynced copies of each value; a read asks two of them. */
+    /** Three nodes of one shard, since they share the cores, with three fsynced copies of each value; a read asks two of them. */
     static CacheServers murmur(Path folder, boolean isNear) throws Exception {
         return new CacheServers(parts -> {
-            LocalCluster cluster = new LocalCluster(folder, PORT, MEMBERS, MEMBERS, List.of(), List.of());
+            LocalCluster cluster =
+                    new LocalCluster(folder, PORT, MEMBERS, MEMBERS, List.of("--set", "shards=1"), List.of());
             parts.add(cluster::close);
             cluster.prepareFolder();
             cluster.checkPorts();

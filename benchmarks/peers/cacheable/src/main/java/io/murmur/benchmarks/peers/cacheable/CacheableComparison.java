@@ -34,25 +34,30 @@ final class CacheableComparison {
 
     private CacheableComparison() {}
 
-    /** @param arguments the folder for the results, for how many seconds each is measured, of how many keys, and which ones, if not all */
+    /** @param arguments the folder for the results, for how many seconds each is measured, of how many keys, after how many seconds of warm-up, and the names of the caches */
     public static void main(String[] arguments) throws Exception {
         int seconds = Integer.parseInt(arguments[1]);
         int keys = Integer.parseInt(arguments[2]);
+        int warmUp = Integer.parseInt(arguments[3]);
         Map<String, Starting> caches = new LinkedHashMap<>();
-        caches.put("Murmur", folder -> CacheServers.murmur(folder, false));
-        caches.put("Hazelcast", folder -> CacheServers.hazelcast(false));
-        caches.put("Redisson and one Redis", CacheServers::redisson);
-        caches.put("Murmur, near", folder -> CacheServers.murmur(folder, true));
-        caches.put("Hazelcast, near", folder -> CacheServers.hazelcast(true));
-        caches.put("Caffeine", folder -> CacheServers.caffeine());
+        caches.put("murmur", folder -> CacheServers.murmur(folder, false));
+        caches.put("hazelcast", folder -> CacheServers.hazelcast(false));
+        caches.put("redisson", CacheServers::redisson);
+        caches.put("murmur-near", folder -> CacheServers.murmur(folder, true));
+        caches.put("hazelcast-near", folder -> CacheServers.hazelcast(true));
+        caches.put("caffeine", folder -> CacheServers.caffeine());
         Results results = new Results(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
                 "What a hit of @Cacheable costs",
-                "cacheable --seconds " + seconds + " --keys " + keys,
+                "cacheable --seconds " + seconds + " --keys " + keys + " --warmup " + warmUp + " --caches "
+                        + arguments[4],
                 THREADS + " threads, " + keys + " keys, values of 100 characters");
-        if (arguments.length > 3) {
-            caches.keySet().retainAll(List.of(arguments[3].split(";")));
+        List<String> wanted = List.of(arguments[4].split(","));
+        if (!caches.keySet().containsAll(wanted)) {
+            System.err.println("--caches takes " + String.join(", ", caches.keySet()) + ", not " + arguments[4]);
+            System.exit(2);
         }
+        caches.keySet().retainAll(wanted);
         results.header(
                 "cache",
                 "round",
@@ -65,7 +70,7 @@ final class CacheableComparison {
             for (Map.Entry<String, Starting> cache : caches.entrySet()) {
                 Path folder = Files.createTempDirectory("cacheable");
                 try (CacheServers servers = cache.getValue().start(folder.resolve("data"))) {
-                    report(results, cache.getKey(), round, measured(servers.manager(), seconds, keys));
+                    report(results, cache.getKey(), round, measured(servers.manager(), warmUp, seconds, keys));
                 }
             }
         }
@@ -94,7 +99,7 @@ final class CacheableComparison {
         results.fact(facts);
     }
 
-    private static Hits measured(CacheManager manager, int seconds, int keys) throws InterruptedException {
+    private static Hits measured(CacheManager manager, int warmUp, int seconds, int keys) throws InterruptedException {
         try (AnnotationConfigApplicationContext application = new AnnotationConfigApplicationContext()) {
             application.registerBean("cacheManager", CacheManager.class, () -> manager);
             application.register(CachedMethod.class);
@@ -103,7 +108,7 @@ final class CacheableComparison {
             for (long id = 0; id < keys; id++) {
                 method.find(id);
             }
-            hits(method, seconds, keys);
+            hits(method, warmUp, keys);
             return hits(method, seconds, keys);
         }
     }
