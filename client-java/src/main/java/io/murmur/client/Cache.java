@@ -90,7 +90,7 @@ public final class Cache<K, V> {
         return new NearCache<>(new PlainSource<>(entries(keys), values), maxBytes, maxStaleness);
     }
 
-    /** Takes leases on those of some keys that hold nothing, and waits for them: a thousand at a time is a good number. */
+    /** Takes leases on those of some hundred keys that hold nothing. Waits, and throws a {@link MurmurException} when the cluster does not answer. */
     public Reservation<K, V> reserve(Collection<? extends K> wanted) {
         return new Reservation<>(entries(Codec.bytes()), codec, wanted);
     }

@@ -29,13 +29,23 @@ public final class Reservation<K, V> implements AutoCloseable {
             leases.put(key, new LoadLease(entries, codec.key(key).bytes(), LoadingOptions.DEFAULT));
         }
         Map<K, CompletableFuture<Boolean>> taken = new HashMap<>();
-        // A lease that is in doubt ends by itself.
-        leases.forEach((key, lease) -> taken.put(
-                key,
-                entries.putIfAbsent(lease.name(), lease.mark(), lease.options())
-                        .handle((change, failure) -> failure == null && change.applied())));
+        leases.forEach((key, lease) -> taken.put(key, take(lease)));
+        try {
+            FeedCalls.await(CompletableFuture.allOf(taken.values().toArray(CompletableFuture<?>[]::new)));
+        } catch (MurmurException e) {
+            close();
+            throw e;
+        }
         taken.forEach((key, isTaken) -> leases.computeIfPresent(key, (same, lease) -> isTaken.join() ? lease : null));
-        leases.values().forEach(LoadLease::taken);
+    }
+
+    private CompletableFuture<Boolean> take(LoadLease lease) {
+        return entries.putIfAbsent(lease.name(), lease.mark(), lease.options()).thenApply(change -> {
+            if (change.applied()) {
+                lease.taken();
+            }
+            return change.applied();
+        });
     }
 
     /**

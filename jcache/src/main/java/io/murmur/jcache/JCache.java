@@ -325,9 +325,14 @@ final class JCache<K, V> implements Cache<K, V> {
     @Override
     public void removeAll() {
         requireOpen();
-        Set<K> keys = new HashSet<>();
-        entries.keys().forEachRemaining(keys::add);
-        removeAll(keys);
+        Set<K> held = new HashSet<>();
+        entries.keys().forEachRemaining(key -> {
+            // The row of a key that is being loaded is not the cache's to delete.
+            if (!entries.cancelLoad(key)) {
+                held.add(key);
+            }
+        });
+        removeAll(held);
     }
 
     @Override

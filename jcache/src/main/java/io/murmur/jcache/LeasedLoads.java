@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class LeasedLoads<K, V> {
 
     /** The loader is asked for so many at once. */
-    private static final int MAX_KEYS = 1000;
+    private static final int MAX_KEYS = 250;
 
     private final Cache<K, V> cache;
     private final Integration<K, V> integration;

@@ -108,13 +108,13 @@ final class StoredEntries<K, V> {
         return cache.remove(key, held.bytes()).applied();
     }
 
-    /** Keeps a load that is under way for a key from being stored. Returns false when the key has got a value since it was read. */
+    /** Keeps a load that is under way for a key from being stored. Returns false when the key has a value. */
     boolean cancelLoad(K key) {
         byte[] entry = withLeases.get(key).orElse(null);
         if (entry == null || !Marker.isLease(entry)) {
             return entry == null || Marker.is(entry);
         }
-        return withLeases.remove(key, entry).applied();
+        return withLeases.remove(key, entry).applied() || cancelLoad(key);
     }
 
     void clear() {

@@ -175,6 +175,9 @@ class OneLoadTest {
 
         List<String> answers;
         do {
+            // Not without a rest, or the threads of the callers would keep leases from being renewed.
+            long asked = System.nanoTime();
+            Await.until("the next round is due", () -> System.nanoTime() - asked > QUERY_NANOS);
             ask("hot");
             answers = answers();
             assertThat(answers).allMatch(answer -> answer.matches("killed|(value-[13],?)+ \\d+"));

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 /** One drill while it is played: its nodes, its callers, and the figures that it reports. */
@@ -74,7 +75,13 @@ final class Drill {
     }
 
     static Jedis jedis(LocalCluster nodes, int node) {
-        return new Jedis(nodes.host(node), nodes.respPort(node), TIMEOUT_MILLIS);
+        return new Jedis(
+                nodes.host(node),
+                nodes.respPort(node),
+                DefaultJedisClientConfig.builder()
+                        .timeoutMillis(TIMEOUT_MILLIS)
+                        .autoNegotiateProtocol(false)
+                        .build());
     }
 
     /** Returns a Java client with its default settings. */

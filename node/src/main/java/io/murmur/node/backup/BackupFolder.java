@@ -192,11 +192,13 @@ public final class BackupFolder {
     /** Removes a backup, and the files that no other one has. Returns how many bytes that has made free. */
     public long remove(String name) throws IOException {
         Backup removed = read(name);
-        Files.delete(lists.resolve(name + SUFFIX));
         Set<String> needed = new HashSet<>();
         for (String other : names()) {
-            read(other).files().forEach(file -> needed.add(file.name()));
+            if (!other.equals(name)) {
+                read(other).files().forEach(file -> needed.add(file.name()));
+            }
         }
+        Files.delete(lists.resolve(name + SUFFIX));
         long free = 0;
         for (SavedFile file : removed.files()) {
             if (!needed.contains(file.name()) && Files.deleteIfExists(tables.resolve(file.name()))) {

@@ -17,6 +17,8 @@ import io.netty.channel.unix.DomainSocketReadMode;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -71,6 +73,8 @@ final class SocketKeeperProcess {
 
     /** @param arguments the path of the Unix socket to make */
     public static void main(String[] arguments) throws IOException, InterruptedException {
+        // Not by Logback, which writes to the standard output unless it is configured; the node reads that.
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         new SocketKeeperProcess().run(new DomainSocketAddress(arguments[0]));
     }
 

@@ -61,9 +61,12 @@ final class ProcessPages implements Pages {
     @Override
     public void addTo(Routes routes) {
         routes.get("/threads", this::threads, "frames");
-        routes.get("/log-levels", (request, answer) -> answer.json(levels()));
-        routes.put("/log-levels", this::setLevel);
-        routes.post("/log-levels", this::setLevel);
+        // A node in an application's process may log by something else.
+        if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
+            routes.get("/log-levels", (request, answer) -> answer.json(levels()));
+            routes.put("/log-levels", this::setLevel);
+            routes.post("/log-levels", this::setLevel);
+        }
     }
 
     // ---- threads

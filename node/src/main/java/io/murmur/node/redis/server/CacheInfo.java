@@ -33,8 +33,8 @@ record CacheInfo(
     /** Returns the bytes that count against {@link MemoryWords#maxMemory}. */
     long budgetedBytes() {
         return budget().hasOwnMaxMemory()
-                ? held(own).bytes()
-                : caches.all().stream().mapToLong(cache -> held(cache).bytes()).sum();
+                ? bytes(own)
+                : caches.all().stream().mapToLong(this::bytes).sum();
     }
 
     void addMemory(Map<String, Object> lines) {
@@ -42,7 +42,7 @@ record CacheInfo(
             MemoryWords budget = new MemoryWords(caches, cache);
             lines.put(
                     "murmur_cache_memory_" + cache.name(),
-                    "keys=" + held(cache).keys() + ",bytes=" + held(cache).bytes() + ",maxmemory=" + budget.maxMemory()
+                    "keys=" + held(cache).keys() + ",bytes=" + bytes(cache) + ",maxmemory=" + budget.maxMemory()
                             + ",policy=" + budget.policy());
         }
     }
@@ -69,6 +69,13 @@ record CacheInfo(
             lines.put(
                     "db0", "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
         }
+    }
+
+    /** Of a bounded cache it is the figure that eviction goes by. */
+    private long bytes(CacheSettings cache) {
+        return caches.isBounded(cache)
+                ? uses.getOrDefault(cache.name(), CacheUse.NONE).bytes()
+                : held(cache).bytes();
     }
 
     private KeyCount held(CacheSettings cache) {
