@@ -53,6 +53,9 @@ final class PendingCall {
     /** Whether it has a value that takes long to send, so that silence says little. */
     boolean isLong;
 
+    /** Whether the connection that it was to go by had too much to send already. */
+    boolean foundNoRoom;
+
     /** Not to be sent again before; backoff. */
     long notBeforeNanos;
 

@@ -196,6 +196,12 @@ final class Router implements Link.Listener {
             failClosed(call);
         } else if (left <= 0 && call.failure != null) {
             complete(call, call.failure);
+        } else if (left <= 0 && call.foundNoRoom) {
+            fail(
+                    call,
+                    new MurmurException.Overloaded(
+                            "overloaded: this client has more to send than the nodes take; send less at once",
+                            call.effect()));
         } else if (left <= 0) {
             fail(call, links.unreachable("no node could be reached in time", call.effect()));
         } else {
@@ -203,7 +209,8 @@ final class Router implements Link.Listener {
                 call.begin(call.isAtomic ? stamps.name(now) : stamps.next(nameFor(call), now), now);
             }
             Link link = links.choose(call, known.ring(), now);
-            if (link == null || !link.send(call, known.epoch(), now, patience(call, left))) {
+            call.foundNoRoom = link != null && !link.send(call, known.epoch(), now, patience(call, left));
+            if (link == null || call.foundNoRoom) {
                 park(call, now);
             }
         }

@@ -8,6 +8,8 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +88,24 @@ class RoutingTest {
         while (gets(n1) < 10) {
             get(cache, 1);
         }
+    }
+
+    @Test
+    void callsThatFindNoRoomInTheirConnectionFailAsOverloaded() {
+        Cache<String, String> texts =
+                FakeCluster.texts(cluster.client(builder -> builder.leastPatience(Duration.ofMinutes(1))));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.class, (request, peer) -> peer.stopReading()));
+        String large = "v".repeat(8 << 20);
+        CallOptions briefly = CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(1));
+
+        List<CompletableFuture<Throwable>> failures = IntStream.range(0, 30)
+                .mapToObj(key -> texts.put("key" + key, large, briefly).handle((done, failure) -> failure))
+                .toList();
+
+        assertThat(failures.stream().map(CompletableFuture::join).toList())
+                .anySatisfy(failure -> assertThat(failure)
+                        .isInstanceOf(MurmurException.Overloaded.class)
+                        .hasMessageContaining("send less at once"));
     }
 
     private static int questions(FakeNode node) {

@@ -422,8 +422,13 @@ public final class Engine implements Receiver {
 
     /** Changes a key atomically; see {@link QuorumShard#change}. The outcome is told on the caller's thread, its home. */
     public <R> void change(
-            Key key, long deadlineNanos, ChangeFunction<R> change, Executor home, Consumer<CasOutcome<R>> then) {
-        router.change(key, deadlineNanos, change, home, then);
+            Key key,
+            long sinceNanos,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> then) {
+        router.change(key, sinceNanos, deadlineNanos, change, home, then);
     }
 
     /**

@@ -84,12 +84,17 @@ public final class EngineShard {
      * @param home where the outcome is wanted
      */
     public <R> void changeAll(
-            List<Key> keys, long deadlineNanos, GroupFunction<R> change, Executor home, Consumer<CasOutcome<R>> then) {
+            List<Key> keys,
+            long sinceNanos,
+            long deadlineNanos,
+            GroupFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> then) {
         if (loop.isCurrent()) {
-            quorum.changeAll(keys, deadlineNanos, change, then);
+            quorum.changeAll(keys, sinceNanos, deadlineNanos, change, then);
         } else {
-            loop.execute(() ->
-                    quorum.changeAll(keys, deadlineNanos, change, outcome -> home.execute(() -> then.accept(outcome))));
+            loop.execute(() -> quorum.changeAll(
+                    keys, sinceNanos, deadlineNanos, change, outcome -> home.execute(() -> then.accept(outcome))));
         }
     }
 
@@ -196,7 +201,7 @@ public final class EngineShard {
      */
     public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
         Timed timed = new Timed(request, sinceNanos, reply);
-        quorum.coordinate(request, timed);
+        quorum.coordinate(request, sinceNanos, timed);
         timed.isAtOnce = false;
     }
 

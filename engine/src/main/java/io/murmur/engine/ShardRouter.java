@@ -101,14 +101,24 @@ final class ShardRouter {
      * @param home where the outcome is wanted
      */
     <R> void change(
-            Key key, long deadlineNanos, ChangeFunction<R> change, Executor home, Consumer<CasOutcome<R>> then) {
+            Key key,
+            long sinceNanos,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> then) {
         EngineShard shard = shardOf(key);
         if (shard.loop().isCurrent()) {
-            shard.quorum().change(key, deadlineNanos, change, then);
+            shard.quorum().change(key, sinceNanos, deadlineNanos, change, then);
         } else {
             shard.loop()
                     .execute(() -> shard.quorum()
-                            .change(key, deadlineNanos, change, outcome -> home.execute(() -> then.accept(outcome))));
+                            .change(
+                                    key,
+                                    sinceNanos,
+                                    deadlineNanos,
+                                    change,
+                                    outcome -> home.execute(() -> then.accept(outcome))));
         }
     }
 

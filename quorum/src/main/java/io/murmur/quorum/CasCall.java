@@ -38,7 +38,7 @@ final class CasCall<R> {
      * So long an operation without a name may be begun, and begun anew: clients of Redis that have given up send their command again, with nothing that
      * tells it from a new one, and none of them waits for less than 2 s by default.
      */
-    private static final long UNNAMED_NANOS = Duration.ofMillis(1500).toNanos();
+    static final long UNNAMED_NANOS = Duration.ofMillis(1500).toNanos();
 
     final TraceRecorder track;
     private final ChangeFunction<R> change;

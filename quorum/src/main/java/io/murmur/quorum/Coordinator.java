@@ -56,6 +56,7 @@ final class Coordinator {
     final ReadRepairs repairs;
     final GroupChanges groups = new GroupChanges(this);
     private final SlowCalls slowCalls;
+    private final ClientReplies replies;
     private final Map<Key, CasProposer> changes = new HashMap<>();
     private final long readTimeoutNanos;
     private final long writeTimeoutNanos;
@@ -82,6 +83,7 @@ final class Coordinator {
         this.writeTimeoutNanos = settings.writeTimeout().toNanos();
         this.repairs = new ReadRepairs(readTimeoutNanos);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
+        this.replies = new ClientReplies(environment, settings, slowCalls);
     }
 
     /** Calls on their way. */
@@ -89,27 +91,29 @@ final class Coordinator {
         return callsUnderWay;
     }
 
-    void coordinate(ClientRequest request, Consumer<ClientReply> reply) {
+    void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
         long id = request.id();
         switch (request) {
-            case ClientRequest.Get get -> get(get, get.key(), get.level(), one(id, get.traced(), reply));
+            case ClientRequest.Get get -> get(get, get.key(), get.level(), replies.one(id, get.traced(), reply));
             case ClientRequest.Put put ->
                 put(
                         put,
+                        sinceNanos,
                         put.key(),
                         put.value(),
                         put.timeToLiveMillis(),
                         put.level(),
                         put.sloppy(),
                         put.origin(),
-                        one(id, put.traced(), reply));
-            case ClientRequest.Delete delete -> delete(delete, one(id, delete.traced(), reply));
+                        replies.one(id, put.traced(), reply));
+            case ClientRequest.Delete delete -> delete(delete, sinceNanos, replies.one(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
-            case ClientRequest.PutAll all -> putAll(all, reply);
-            case ClientRequest.Change asked -> change(asked, one(id, asked.traced(), reply));
+            case ClientRequest.PutAll all -> putAll(all, sinceNanos, reply);
+            case ClientRequest.Change asked -> change(asked, replies.one(id, asked.traced(), reply));
             case ClientRequest.Clear clear ->
                 clear(
                         clear,
+                        sinceNanos,
                         result -> reply.accept(new ClientReply.One(
                                 id, environment.ring().current().epoch(), result)));
             case ClientRequest.ManageCache manage -> throw new IllegalStateException("no shard's: " + manage);
@@ -123,38 +127,23 @@ final class Coordinator {
         }
     }
 
-    private Caller one(long id, boolean traced, Consumer<ClientReply> reply) {
-        return (result, track) -> {
-            slowCalls.addIfSlow(track);
-            Trace trace = traced && track != null ? track.trace() : null;
-            reply.accept(new ClientReply.One(id, environment.ring().current().epoch(), result, trace));
-        };
-    }
-
-    private MultiKeyReply batch(long id, int size, Consumer<ClientReply> reply) {
-        return new MultiKeyReply(size, settings.maxReplyBytes(), (results, slowest) -> {
-            // Alone, since a batch of many keys would leave no room for any other call.
-            slowCalls.addIfSlow(slowest);
-            reply.accept(new ClientReply.Many(id, environment.ring().current().epoch(), results));
-        });
-    }
-
     private void getAll(ClientRequest.GetAll all, Consumer<ClientReply> reply) {
         List<Key> keys = all.keys();
-        MultiKeyReply batch = batch(all.id(), keys.size(), reply);
+        MultiKeyReply batch = replies.batch(all.id(), keys.size(), reply);
         environment.storage().expect(keys);
         for (int i = 0; i < keys.size(); i++) {
             get(all, keys.get(i), all.level(), batch.entry(i));
         }
     }
 
-    private void putAll(ClientRequest.PutAll all, Consumer<ClientReply> reply) {
+    private void putAll(ClientRequest.PutAll all, long sinceNanos, Consumer<ClientReply> reply) {
         List<ClientRequest.Entry> entries = all.entries();
-        MultiKeyReply batch = batch(all.id(), entries.size(), reply);
+        MultiKeyReply batch = replies.batch(all.id(), entries.size(), reply);
         for (int i = 0; i < entries.size(); i++) {
             ClientRequest.Entry entry = entries.get(i);
             put(
                     all,
+                    sinceNanos,
                     entry.key(),
                     entry.value(),
                     all.timeToLiveMillis(),
@@ -178,14 +167,14 @@ final class Coordinator {
             return;
         }
         ReplicaPlan placement = plans.placement(key, cache.replicas());
-        boolean asksOneAlone = asksOneAlone(level);
+        boolean asksOneAlone = ReadCall.asksOneAlone(level);
         boolean isSampled = asksOneAlone && environment.random().nextDouble() < settings.backgroundRepairShare();
         CasProposer underway = changes.isEmpty() ? null : changes.get(key);
         if (underway == null && asksOneAlone && !isSampled && isReadAtOnce(request, key, placement, caller)) {
             return;
         }
         TraceRecorder track =
-                track(Trace.Kind.GET, request.deadlineNanos(), key, level, placement, readTimeoutNanos, caller);
+                track(Trace.Kind.GET, now(), request.deadlineNanos(), key, level, placement, readTimeoutNanos, caller);
         boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
         PendingRead read = new PendingRead(new ReadCall(this, track, placement, isSampled, isUse));
         CasCall<?> before = underway == null ? null : underway.last();
@@ -229,15 +218,9 @@ final class Coordinator {
         return true;
     }
 
-    /** Some of the reads that ask one owner alone, and so find nothing out, are followed by a comparison of all owners. */
-    static boolean asksOneAlone(Level level) {
-        return level.equals(Level.ONE)
-                || level.equals(Level.LOCAL_ONE)
-                || (level instanceof Level.Count count && count.replicas() == 1);
-    }
-
     private void put(
             ClientRequest request,
+            long sinceNanos,
             Key key,
             byte[] value,
             long timeToLiveMillis,
@@ -265,6 +248,7 @@ final class Coordinator {
         write(
                 Trace.Kind.PUT,
                 request,
+                sinceNanos,
                 key,
                 asked,
                 sloppy,
@@ -275,7 +259,7 @@ final class Coordinator {
                 caller);
     }
 
-    void delete(ClientRequest.Delete delete, Caller caller) {
+    private void delete(ClientRequest.Delete delete, long sinceNanos, Caller caller) {
         CacheSettings cache = settings.caches().get(delete.key().cache());
         Failure refusal = limits.refusal(delete.key(), cache, callsUnderWay);
         if (refusal != null || cache == null) {
@@ -285,6 +269,7 @@ final class Coordinator {
         write(
                 Trace.Kind.DELETE,
                 delete,
+                sinceNanos,
                 delete.key(),
                 delete.level(),
                 delete.sloppy(),
@@ -296,7 +281,7 @@ final class Coordinator {
     }
 
     /** Writes a mark into each partition whose calls this shard coordinates. */
-    private void clear(ClientRequest.Clear clear, Consumer<Result> then) {
+    private void clear(ClientRequest.Clear clear, long sinceNanos, Consumer<Result> then) {
         CacheSettings cache = settings.caches().getToClear(clear.cache());
         if (cache == null) {
             then.accept(new Failed(Replica.unknownCache(clear.cache())));
@@ -311,6 +296,7 @@ final class Coordinator {
             write(
                     Trace.Kind.DELETE,
                     clear,
+                    sinceNanos,
                     ClearMark.key(cache.name(), first, first + ring.slotsPerPartition() - 1),
                     Level.QUORUM,
                     false,
@@ -328,6 +314,7 @@ final class Coordinator {
     private void write(
             Trace.Kind kind,
             ClientRequest request,
+            long sinceNanos,
             Key key,
             @Nullable Level asked,
             boolean sloppy,
@@ -346,7 +333,8 @@ final class Coordinator {
             return;
         }
         long deadlineNanos = times.deadline(request.deadlineNanos(), given);
-        TraceRecorder track = track(kind, deadlineNanos, key, level, placement, timeoutNanos, caller);
+        TraceRecorder track = track(
+                kind, given == null ? sinceNanos : now(), deadlineNanos, key, level, placement, timeoutNanos, caller);
         if (level.equals(Level.SERIAL)) {
             Cell cell = content.of(given == null ? hybridClock.stamp() : given.version());
             change(
@@ -362,22 +350,28 @@ final class Coordinator {
         new PendingWrite(this, track, content, times.aged(given), placement, sloppy).start();
     }
 
+    /** @param sinceNanos from when its time counts */
     private TraceRecorder track(
             Trace.Kind kind,
+            long sinceNanos,
             long askedNanos,
             Key key,
             Level level,
             ReplicaPlan placement,
             long timeoutNanos,
             Caller caller) {
-        long now = environment.clock().monotonicNanos();
-        long deadline = now + Math.min(askedNanos - now, timeoutNanos);
-        return new TraceRecorder(this, kind, key, level, placement, now, deadline, caller);
+        long deadline = sinceNanos + Math.min(askedNanos - sinceNanos, timeoutNanos);
+        return new TraceRecorder(this, kind, key, level, placement, sinceNanos, deadline, caller);
+    }
+
+    long now() {
+        return environment.clock().monotonicNanos();
     }
 
     /** An atomic operation. */
     <R> void change(
             Key key,
+            long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
             @Nullable Origin origin,
@@ -391,8 +385,15 @@ final class Coordinator {
         }
         ReplicaPlan placement = plans.placement(key, cache.replicas());
         OperationCaller<R> operation = new OperationCaller<>(slowCalls, then);
-        TraceRecorder track =
-                track(Trace.Kind.CHANGE, deadlineNanos, key, Level.SERIAL, placement, writeTimeoutNanos, operation);
+        TraceRecorder track = track(
+                Trace.Kind.CHANGE,
+                sinceNanos,
+                deadlineNanos,
+                key,
+                Level.SERIAL,
+                placement,
+                writeTimeoutNanos,
+                operation);
         change(track, placement, change, operation.of(track, counters), times.aged(origin));
     }
 
@@ -411,7 +412,7 @@ final class Coordinator {
         ReplicaPlan placement = plans.placement(key, cache.replicas());
         long deadlineNanos = times.deadline(asked.deadlineNanos(), asked.origin());
         TraceRecorder track =
-                track(Trace.Kind.CHANGE, deadlineNanos, key, Level.SERIAL, placement, writeTimeoutNanos, caller);
+                track(Trace.Kind.CHANGE, now(), deadlineNanos, key, Level.SERIAL, placement, writeTimeoutNanos, caller);
         change(
                 track,
                 placement,

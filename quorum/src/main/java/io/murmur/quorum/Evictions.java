@@ -180,7 +180,7 @@ final class Evictions {
             return;
         }
         underWay++;
-        coordinator.change(key, deadlineNanos(), change, null, outcome -> {
+        coordinator.change(key, coordinator.now(), deadlineNanos(), change, null, outcome -> {
             underWay--;
             then.accept(outcome instanceof CasOutcome.Done<Boolean> done && done.answer());
         });

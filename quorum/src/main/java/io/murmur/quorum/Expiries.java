@@ -232,9 +232,9 @@ public final class Expiries implements CellObserver {
 
     private void ask(Due due) {
         asked++;
-        long deadlineNanos =
-                environment.clock().monotonicNanos() + settings.readTimeout().toNanos();
-        coordinator.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Level.QUORUM), reply -> {
+        long now = environment.clock().monotonicNanos();
+        long deadlineNanos = now + settings.readTimeout().toNanos();
+        coordinator.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Level.QUORUM), now, reply -> {
             asked--;
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Value value) {

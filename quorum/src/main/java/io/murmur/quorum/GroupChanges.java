@@ -95,7 +95,12 @@ final class GroupChanges {
      *
      * @param keys of one cache and slot, in their order, each once
      */
-    <R> void change(List<Key> keys, long deadlineNanos, GroupFunction<R> change, Consumer<CasOutcome<R>> then) {
+    <R> void change(
+            List<Key> keys,
+            long sinceNanos,
+            long deadlineNanos,
+            GroupFunction<R> change,
+            Consumer<CasOutcome<R>> then) {
         Key first = keys.get(0);
         for (int place = 1; place < keys.size(); place++) {
             Key key = keys.get(place);
@@ -114,7 +119,7 @@ final class GroupChanges {
             return;
         }
         long now = now();
-        long leftNanos = Math.min(deadlineNanos - now, LONGEST_NANOS);
+        long leftNanos = Math.min(deadlineNanos - now, sinceNanos + LONGEST_NANOS - now);
         GroupCall<R> call = new GroupCall<>(keys, now + leftNanos, change, then);
         call.endsAt(coordinator
                 .environment
@@ -321,7 +326,7 @@ final class GroupChanges {
     // ---- what its changes need
 
     <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
-        coordinator.change(key, deadlineNanos, change, null, then);
+        coordinator.change(key, now(), deadlineNanos, change, null, then);
     }
 
     /** Returns why keys may not hold what they are to hold; null when they may. */

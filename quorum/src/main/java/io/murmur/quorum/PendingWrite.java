@@ -158,8 +158,12 @@ final class PendingWrite implements Pending {
             return;
         }
         round.noteAbsent();
-        long leftNanos = track.deadlineNanos - coordinator.environment.clock().monotonicNanos();
-        if (leftNanos <= 0) {
+        long now = coordinator.now();
+        long leftNanos = track.deadlineNanos - now;
+        // Its version is of a moment ago, and would bury what its client has written since it gave up.
+        boolean isHeldUp =
+                !isRepeatable && !ClearMark.isKey(track.key) && now - track.startedNanos > CasCall.UNNAMED_NANOS;
+        if (leftNanos <= 0 || isHeldUp) {
             end(new Failed(new Failure.Timeout(0, round.tally.required(), Effect.NONE)));
             return;
         }

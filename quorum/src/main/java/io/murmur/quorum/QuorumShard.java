@@ -95,7 +95,17 @@ public final class QuorumShard {
 
     /** Coordinates a client's call, of any keys, and replies exactly once; at once or later. */
     public void coordinate(ClientRequest request, Consumer<ClientReply> reply) {
-        coordinator.coordinate(request, reply);
+        coordinate(request, coordinator.now(), reply);
+    }
+
+    /**
+     * The same for a call that came to this node some time ago. A write without a version of its own is not begun long after that: this node may have stood still
+     * meanwhile, and its client have sent it again elsewhere, and gone on.
+     *
+     * @param sinceNanos when it came, on the monotonic clock
+     */
+    public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+        coordinator.coordinate(request, sinceNanos, reply);
     }
 
     /**
@@ -104,13 +114,19 @@ public final class QuorumShard {
      * @param deadlineNanos on the monotonic clock
      */
     public <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
-        coordinator.change(key, deadlineNanos, change, null, then);
+        change(key, coordinator.now(), deadlineNanos, change, then);
+    }
+
+    /** The same for a call that came to this node some time ago. */
+    public <R> void change(
+            Key key, long sinceNanos, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
+        coordinator.change(key, sinceNanos, deadlineNanos, change, null, then);
     }
 
     /** The same, once, however often it is asked for, here and elsewhere, with this origin. */
     public <R> void changeOnce(
             Key key, long deadlineNanos, ChangeFunction<R> change, Origin origin, Consumer<CasOutcome<R>> then) {
-        coordinator.change(key, deadlineNanos, change, origin, then);
+        coordinator.change(key, coordinator.now(), deadlineNanos, change, origin, then);
     }
 
     /**
@@ -122,7 +138,17 @@ public final class QuorumShard {
      */
     public <R> void changeAll(
             List<Key> keys, long deadlineNanos, GroupFunction<R> change, Consumer<CasOutcome<R>> then) {
-        coordinator.groups.change(keys, deadlineNanos, change, then);
+        changeAll(keys, coordinator.now(), deadlineNanos, change, then);
+    }
+
+    /** The same for a call that came to this node some time ago. */
+    public <R> void changeAll(
+            List<Key> keys,
+            long sinceNanos,
+            long deadlineNanos,
+            GroupFunction<R> change,
+            Consumer<CasOutcome<R>> then) {
+        coordinator.groups.change(keys, sinceNanos, deadlineNanos, change, then);
     }
 
     /** Lists some keys of a cache that hold a value, and answers exactly once; at once or later. */

@@ -43,6 +43,13 @@ final class ReadCall {
         this.isUse = isUse;
     }
 
+    /** Some of the reads that ask one owner alone, and so find nothing out, are followed by a comparison of all owners. */
+    static boolean asksOneAlone(Level level) {
+        return level.equals(Level.ONE)
+                || level.equals(Level.LOCAL_ONE)
+                || (level instanceof Level.Count count && count.replicas() == 1);
+    }
+
     /** The same call from the beginning, by the ring that is current now. */
     ReadCall again(Reason why) {
         ReplicaPlan now = coordinator.plans.placement(track.key, placement.replicas);
@@ -92,7 +99,7 @@ final class ReadCall {
             coordinator.counters.missed(track.key, cell);
         }
         GroupLock lock = GroupLock.of(visible);
-        if (lock != null && !Coordinator.asksOneAlone(track.level)) {
+        if (lock != null && !asksOneAlone(track.level)) {
             inOrder();
             return;
         }

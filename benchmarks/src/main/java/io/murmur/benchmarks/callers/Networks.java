@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A network of this machine's own with a host for each node: Linux network namespaces on one bridge. A host can be cut off without a word,
@@ -25,7 +26,10 @@ public final class Networks implements LocalCluster.Hosts, AutoCloseable {
     private static final int FORWARDING = 3;
     private static final int DISABLED = 0;
 
-    private final String bridge = "mb" + ProcessHandle.current().pid();
+    /** Each network of this process has names of its own: the kernel removes those of a former one some time after its end. */
+    private static final AtomicInteger MADE = new AtomicInteger();
+
+    private final String bridge = "mb" + ProcessHandle.current().pid() + "-" + MADE.incrementAndGet();
     private final List<Process> hosts = new ArrayList<>();
     private final List<Integer> addresses = new ArrayList<>();
 

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One thread of an application, which makes one call after another on keys that are its own: half reads, the rest plain writes, counters and
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Values are the numbers of their writes. A write that failed may have happened, or happen yet; so its number may be found at any time.
  */
 final class Worker implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
     private static final int COUNTERS = 8;
     private static final int READS = 50;
@@ -135,9 +139,20 @@ final class Worker implements Runnable {
 
     private void read(int key) {
         Integer found = timed("read", () -> number(caller.get(plainKey(key))));
-        if (found != null && !mayHold(key, found)) {
-            findings.lost.incrementAndGet();
+        if (found != null) {
+            check(key, found);
         }
+    }
+
+    private void check(int key, int found) {
+        if (!mayHold(key, found)) {
+            lost(plainKey(key) + " holds write " + found + " where write " + acknowledged[key] + " was acknowledged");
+        }
+    }
+
+    private void lost(String what) {
+        findings.lost.incrementAndGet();
+        LOG.error("lost: {}", what);
     }
 
     private static int number(@Nullable String value) {
@@ -205,9 +220,7 @@ final class Worker implements Runnable {
     /** Reads all that it has written, when it has stopped. */
     void readBack(Caller reader) {
         for (int key = 0; key < begun.length; key++) {
-            if (!mayHold(key, number(reader.get(plainKey(key))))) {
-                findings.lost.incrementAndGet();
-            }
+            check(key, number(reader.get(plainKey(key))));
         }
         for (int counter = 0; counter < COUNTERS; counter++) {
             long sum = number(reader.get(counterKey(counter)));
@@ -218,7 +231,7 @@ final class Worker implements Runnable {
         }
         for (int lock = 0; lock < locks; lock++) {
             if (!unknownLocks.contains(lock) && !name.equals(reader.get(lockKey(lock)))) {
-                findings.lost.incrementAndGet();
+                lost(lockKey(lock) + " is not held");
             }
         }
         findings.readBack.addAndGet(begun.length + COUNTERS + locks);

@@ -337,6 +337,7 @@ final class ClusterKeyspace implements Keyspace {
             CommandCall call, Key key, ChangeFunction<R> change, Consumer<CasOutcome<Applied<R>>> then) {
         engine.<Applied<R>>change(
                 key,
+                call.nanos(),
                 writeDeadline(call),
                 Applied.of(change),
                 call.session().loop(),
@@ -389,6 +390,7 @@ final class ClusterKeyspace implements Keyspace {
         engine.shardOf(all.get(0))
                 .changeAll(
                         all,
+                        call.nanos(),
                         writeDeadline(call),
                         change,
                         call.session().loop(),

@@ -72,7 +72,13 @@ final class AtomicCalls {
             default -> {
                 Consumer<CasOutcome<Optional<String>>> told = outcome -> then.accept(result(outcome));
                 if (origin == null) {
-                    engine.change(key, deadlineNanos, new Acted(action), environment.shard(), told);
+                    engine.change(
+                            key,
+                            environment.clock().monotonicNanos(),
+                            deadlineNanos,
+                            new Acted(action),
+                            environment.shard(),
+                            told);
                 } else {
                     EngineShard shard = engine.shardOf(key);
                     shard.loop()

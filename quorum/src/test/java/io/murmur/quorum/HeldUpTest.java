@@ -1,0 +1,83 @@
+package io.murmur.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.kernel.Level;
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.message.PeerRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Calls of Redis clients that a node had read when it was frozen, and that reach their shard once it goes on: their clients have sent them elsewhere. */
+class HeldUpTest {
+
+    private static final Failure NOT_DONE = new Failure.Timeout(0, 2, Failure.Effect.NONE);
+
+    private final Bench bench = new Bench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(10)));
+    private final long cameNanos = bench.clock().monotonicNanos();
+    private final long deadlineNanos = cameNanos + Duration.ofMinutes(1).toNanos();
+
+    static Stream<LongFunction<ClientRequest>> writes() {
+        return Stream.of(
+                deadline -> new ClientRequest.Put(1, 1, deadline, Bench.KEY, new byte[1], 0, Level.QUORUM),
+                deadline -> new ClientRequest.Delete(1, 1, deadline, Bench.KEY, Level.QUORUM));
+    }
+
+    @ParameterizedTest
+    @MethodSource("writes")
+    void aWriteIsNotBegun(LongFunction<ClientRequest> write) {
+        bench.freeze(Duration.ofMillis(1600));
+
+        bench.shard.coordinate(write.apply(deadlineNanos), cameNanos, bench.replies::add);
+
+        assertThat(bench.result(ClientReply.Failed.class).failure()).isEqualTo(NOT_DONE);
+        assertThat(bench.sentTo(Bench.SECOND, PeerRequest.Write.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("writes")
+    void aWriteThatHasWaitedLessThanAnyClientIsBegun(LongFunction<ClientRequest> write) {
+        bench.freeze(Duration.ofMillis(400));
+
+        bench.shard.coordinate(write.apply(deadlineNanos), cameNanos, bench.replies::add);
+
+        assertThat(bench.sentTo(Bench.SECOND, PeerRequest.Write.class)).hasSize(1);
+    }
+
+    @Test
+    void theTimeOfAtomicOperationsCountsFromWhenTheyCame() {
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        List<Key> keys = List.of(Key.of(Bench.KEY.cache(), "{t}a"), Key.of(Bench.KEY.cache(), "{t}b"));
+        bench.freeze(Duration.ofSeconds(15));
+
+        bench.shard.change(
+                Bench.KEY,
+                cameNanos,
+                deadlineNanos,
+                (current, now) -> new ChangeFunction.Step.Put<>(new byte[1], Cell.NEVER, true),
+                outcomes::add);
+        bench.shard.changeAll(
+                keys,
+                cameNanos,
+                deadlineNanos,
+                (current, now) -> new GroupFunction.Changed<>(current, true),
+                outcomes::add);
+        bench.pass(Duration.ofMillis(1));
+
+        assertThat(outcomes)
+                .hasSize(2)
+                .allSatisfy(outcome -> assertThat(
+                                ((CasOutcome.Failed<Boolean>) outcome).failure().effect())
+                        .isEqualTo(Failure.Effect.NONE));
+    }
+}
