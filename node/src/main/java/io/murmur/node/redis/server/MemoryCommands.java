@@ -1,5 +1,6 @@
 package io.murmur.node.redis.server;
 
+import io.murmur.engine.KeyCount;
 import io.murmur.node.redis.ClientLine;
 import io.murmur.node.redis.Clients;
 import io.murmur.node.redis.Command;
@@ -132,11 +133,14 @@ public final class MemoryCommands implements CommandGroup {
     private void stats(CommandCall call) {
         String cache = call.session().cache().name();
         ServerWords.when(
-                facts.keys(cache).thenCombine(clients.get().seen(), (keys, lines) -> {
-                    long ofClients =
-                            lines.stream().mapToLong(ClientLine::heldBytes).sum();
-                    return stats(keys.keys(), ofClients);
-                }),
+                facts.keys()
+                        .thenApply(counts -> counts.getOrDefault(cache, KeyCount.NONE))
+                        .thenCombine(clients.get().seen(), (keys, lines) -> {
+                            long ofClients = lines.stream()
+                                    .mapToLong(ClientLine::heldBytes)
+                                    .sum();
+                            return stats(keys.keys(), ofClients);
+                        }),
                 call,
                 call::answer);
     }
