@@ -110,10 +110,8 @@ public class TableBenchmark {
         }
 
         private SsTable build(long number) throws IOException {
-            SsTableWriter writer = new SsTableWriter(
-                    disk,
-                    number,
-                    new SsTableWriter.Expected(cells.size(), cells.weightBytes(), cells.largestCellBytes()));
+            SsTableWriter writer =
+                    new SsTableWriter(disk, number, new SsTableWriter.Expected(cells.size(), cells.largestCellBytes()));
             for (Entry entry : cells.inOrder()) {
                 writer.add(entry);
             }

@@ -59,6 +59,12 @@ public interface Disk {
         /** Appends all remaining bytes, or throws; after a throw, any part of them may be in the file. */
         void append(ByteBuffer bytes) throws IOException;
 
+        /**
+         * Takes note that few bytes are about to be appended and synced, as they will be again and again. The disk may fill the file with zeros ahead of them: a
+         * sync then has no length and no new block to record, and takes half the time. Until the file is closed, and after a crash, those zeros are found behind its bytes.
+         */
+        default void expectShortSyncs() {}
+
         /** Makes all appended bytes durable (fdatasync). After a throw nothing is known and the file must not be used again. */
         void sync() throws IOException;
 
@@ -72,7 +78,7 @@ public interface Disk {
             }
         }
 
-        /** Bytes in the file. */
+        /** Bytes that have been appended. */
         long size();
     }
 

@@ -36,6 +36,9 @@ final class CommitLog {
     /** Room for one of the largest values. */
     private static final int KEPT_BUFFER_BYTES = 9 << 20;
 
+    /** For a longer group the zeros that are written ahead would cost more than they save. */
+    private static final int SHORT_GROUP_BYTES = 32 << 10;
+
     private final Disk disk;
     private final StoreSettings settings;
     private final Clock clock;
@@ -190,6 +193,9 @@ final class CommitLog {
         buffer.flip();
         counters.logGroups.increment();
         counters.logBytes.add(buffer.remaining());
+        if (all < SHORT_GROUP_BYTES && anyNeedsSync(group)) {
+            current.expectShortSyncs();
+        }
         current.append(buffer);
         wholeLength = current.size();
         if (buffer.capacity() > KEPT_BUFFER_BYTES) {

@@ -56,17 +56,13 @@ final class Compaction {
         this.purge = purge;
         this.counters = counters;
         long expectedEntries = 0;
-        long expectedBytes = 0;
         int largestCellBytes = 0;
         for (SsTable table : merged) {
             expectedEntries += table.facts().entries();
-            expectedBytes += table.facts().fileBytes();
             largestCellBytes = Math.max(largestCellBytes, table.facts().largestCellBytes());
         }
         this.writer = new SsTableWriter(
-                tables.disk(),
-                tables.nextNumber(),
-                new SsTableWriter.Expected(expectedEntries, expectedBytes, largestCellBytes));
+                tables.disk(), tables.nextNumber(), new SsTableWriter.Expected(expectedEntries, largestCellBytes));
         boolean isOpen = false;
         try {
             this.entries = new MergingIterator(merged, SsTableKey.startOf(0), true);

@@ -168,8 +168,13 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     private static final class FileAppender implements Appender {
+        private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10);
+
         private final FileChannel channel;
         private long size;
+
+        /** Where the zeros end that were written ahead. */
+        private long filled;
 
         FileAppender(FileChannel channel) {
             this.channel = channel;
@@ -179,6 +184,19 @@ public final class FileDisk implements Disk, AutoCloseable {
         public void append(ByteBuffer bytes) throws IOException {
             while (bytes.hasRemaining()) {
                 size += channel.write(bytes);
+            }
+        }
+
+        @Override
+        public void expectShortSyncs() {
+            if (filled - size >= ZEROS.capacity() / 4) {
+                return;
+            }
+            try {
+                filled = Math.max(filled, size);
+                filled += channel.write(ZEROS.duplicate(), filled);
+            } catch (IOException ignored) {
+                // There may still be room for what is appended, which finds that out.
             }
         }
 
@@ -194,7 +212,11 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void close() throws IOException {
-            channel.close();
+            try (channel) {
+                if (filled > size && channel.isOpen()) {
+                    channel.truncate(size);
+                }
+            }
         }
     }
 

@@ -130,7 +130,7 @@ final class Flush {
         SsTableWriter writer = new SsTableWriter(
                 tables.disk(),
                 tables.nextNumber(),
-                new SsTableWriter.Expected(memoryTable.size(), memoryTable.bytes(), memoryTable.largestCellBytes()));
+                new SsTableWriter.Expected(memoryTable.size(), memoryTable.largestCellBytes()));
         boolean written = false;
         try {
             for (Iterator<Entry> entries = memoryTable.entries(); entries.hasNext(); ) {

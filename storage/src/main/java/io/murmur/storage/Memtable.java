@@ -5,6 +5,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.ring.Slots;
 import java.util.Iterator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class Memtable {
     private long oldestSegment = Long.MAX_VALUE;
     private long oldestDeath = TombstoneTimes.NEVER;
 
+    /** What was touched: else the compiler would see that it is not needed. */
+    long touched;
+
     Memtable(PackedCells records) {
         this.records = records;
     }
@@ -38,6 +42,18 @@ final class Memtable {
         SortedRecords slot = slots[key.slot()];
         Object record = slot == null ? null : slot.seek(key);
         return record == null ? null : records.cell(record);
+    }
+
+    /** As {@link RowCache#expect}. */
+    void expect(List<Key> keys) {
+        for (Key key : keys) {
+            SortedRecords slot = slots[key.slot()];
+            touched += slot == null ? 0 : slot.touchPlaces();
+        }
+        for (Key key : keys) {
+            SortedRecords slot = slots[key.slot()];
+            touched += slot == null ? 0 : slot.touchRecords();
+        }
     }
 
     /** Merges a cell into a key and returns what is held now. */

@@ -4,6 +4,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,12 @@ final class Memtables {
             cell = Cell.merge(cell, table.get(key));
         }
         return cell;
+    }
+
+    /** These keys are about to be written; see {@link RowCache#expect}. */
+    void expect(List<Key> keys) {
+        active.expect(keys);
+        frozen.forEach(table -> table.expect(keys));
     }
 
     /** Merges a cell into the active one, and returns its merge with what all hold. */

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Cells with their keys as records of few bytes, as a shard keeps them in memory. A record is an array of bytes, or a {@link Whole} where a
@@ -207,6 +208,11 @@ final class PackedCells {
         }
         int at = bodyAt(kind(state(packed)));
         return new Key(cache(packed), Arrays.copyOfRange(packed, at, at + (state(packed) & KEY_MASK)));
+    }
+
+    /** Returns something that depends on a record's key, if that is short, so that the processor has it. */
+    static int touch(@Nullable Object record) {
+        return record instanceof byte[] packed ? packed[Math.min(packed.length - 1, 2 * BODY_AT)] : 0;
     }
 
     /** The order of keys within a slot. */

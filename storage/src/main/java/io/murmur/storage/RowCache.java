@@ -187,7 +187,8 @@ final class RowCache {
             touched += index.touch(key);
         }
         for (Key key : keys) {
-            touched += index.find(key);
+            int row = index.guess(key);
+            touched += row == Slabs.NONE ? 0 : rows.touch(row);
         }
     }
 

@@ -25,6 +25,9 @@ final class RowCacheIndex {
     private int depth;
     private int size;
 
+    /** What was touched: else the compiler would see that it is not needed. */
+    long touched;
+
     /** Keys of the records, which are known by their addresses. */
     interface Keys {
 
@@ -32,6 +35,11 @@ final class RowCacheIndex {
 
         /** Returns the {@link Key#hashCode} of a record's key. */
         int hash(int record);
+
+        /** Returns something that depends on a record's key, so that the processor has it. */
+        default int touch(int record) {
+            return 0;
+        }
     }
 
     RowCacheIndex(Keys records) {
@@ -104,11 +112,26 @@ final class RowCacheIndex {
         return Slabs.NONE;
     }
 
-    /** Something that depends on where a key's tags are, so that the processor has them. */
+    /** Returns something that depends on a key's buckets, so that the processor has them. */
     long touch(Key key) {
         long spread = spread(key.hashCode());
         Segment segment = segment(spread);
-        return segment.tags[bucket(spread)];
+        int one = bucket(spread);
+        int other = otherBucket(spread);
+        return segment.tags[one]
+                + segment.tags[other]
+                + segment.places[one * IN_BUCKET]
+                + segment.places[other * IN_BUCKET];
+    }
+
+    /** Returns the record that is most likely a key's, or {@link Slabs#NONE}; none is looked at. */
+    int guess(Key key) {
+        long spread = spread(key.hashCode());
+        Segment segment = segment(spread);
+        long tags = tag(spread) * ONES;
+        int bucket = zeros(segment.tags[bucket(spread)] ^ tags) != 0 ? bucket(spread) : otherBucket(spread);
+        long equal = zeros(segment.tags[bucket] ^ tags);
+        return equal == 0 ? Slabs.NONE : segment.places[bucket * IN_BUCKET + (Long.numberOfTrailingZeros(equal) >>> 3)];
     }
 
     /**
@@ -154,6 +177,9 @@ final class RowCacheIndex {
             }
             directory = doubled;
             depth++;
+        }
+        for (int record : segment.places) {
+            touched += record == Slabs.NONE ? 0 : records.touch(record);
         }
         Segment zeros = new Segment(segment.depth + 1);
         Segment ones = new Segment(segment.depth + 1);

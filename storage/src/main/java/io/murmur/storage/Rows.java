@@ -118,6 +118,11 @@ final class Rows implements RowCacheIndex.Keys {
         return copy;
     }
 
+    @Override
+    public int touch(int row) {
+        return slabs.touch(row);
+    }
+
     /** Writes another cell of its key over a row, when it has just about the right length. */
     boolean overwrite(int row, Key key, Cell cell) {
         if (has(row, ON_HEAP) || !PackedCells.fits(PackedCells.packedLength(key, cell), slabs.room(row))) {

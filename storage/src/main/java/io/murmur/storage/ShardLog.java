@@ -104,7 +104,7 @@ final class ShardLog {
 
     /** Returns whether a read of the key has to wait. */
     boolean isUnderWay(Key key) {
-        return clearing != null || beingLogged.containsKey(key);
+        return clearing != null || (!beingLogged.isEmpty() && beingLogged.containsKey(key));
     }
 
     /** Calls back when all that is under way for a key has its effect; at once when nothing is. */

@@ -139,7 +139,11 @@ final class ShardStore implements Storage {
 
     @Override
     public void read(Key key, Consumer<ReadOutcome> then) {
-        late.whenEnded(key, () -> log.whenApplied(key, () -> readApplied(key, then)));
+        if (log.isUnderWay(key) || late.isUnderWay(key)) {
+            late.whenEnded(key, () -> log.whenApplied(key, () -> readApplied(key, then)));
+        } else {
+            readApplied(key, then);
+        }
     }
 
     private void readApplied(Key key, Consumer<ReadOutcome> then) {
@@ -158,10 +162,7 @@ final class ShardStore implements Storage {
 
     @Override
     public ReadOutcome.@Nullable Found readAtOnce(Key key) {
-        if (log.isUnderWay(key) || late.isUnderWay(key)) {
-            return null;
-        }
-        Cell cell = cells.hot(key);
+        Cell cell = log.isUnderWay(key) || late.isUnderWay(key) ? null : cells.hot(key);
         if (cell == null) {
             return null;
         }
@@ -302,16 +303,13 @@ final class ShardStore implements Storage {
     }
 
     private void apply(LogBatch batch) {
-        if (batch.writes.size() > 1) {
-            cells.expect(batch.writes.stream().map(LogBatch.Waiting::key).toList());
-        }
-        for (LogBatch.Waiting waiting : batch.writes) {
+        cells.forEachExpected(batch.writes, waiting -> {
             if (batch.fault == null) {
                 apply(waiting, batch.segment);
             } else {
                 refuse(waiting.then(), batch.fault, batch.faultDetail);
             }
-        }
+        });
     }
 
     private void apply(LogBatch.Waiting write, long segment) {

@@ -25,6 +25,7 @@ final class Slabs {
     /** Rows begin at multiples of this. */
     private static final int UNIT_BYTES = 4;
 
+    private static final int CACHE_LINE_BYTES = 64;
     private static final int FLAG_BITS = 5;
     private static final int FLAG_MASK = (1 << FLAG_BITS) - 1;
     private static final int OFFSET_BITS = 14;
@@ -103,6 +104,15 @@ final class Slabs {
 
     void setFlags(int row, int flags) {
         slab(row).putChar(offset(row), (char) ((header(row) & ~FLAG_MASK) | flags));
+    }
+
+    /** Returns something that depends on the first bytes of a row, so that the processor has them. Its length would have to be waited for. */
+    int touch(int row) {
+        ByteBuffer slab = slab(row);
+        int offset = offset(row);
+        return slab.get(offset)
+                + slab.get(Math.min(offset + CACHE_LINE_BYTES, SLAB_BYTES - 1))
+                + slab.get(Math.min(offset + 2 * CACHE_LINE_BYTES, SLAB_BYTES - 1));
     }
 
     /** Copies all of a row's room to the beginning of an array. */

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.DBMaker;
@@ -17,55 +16,40 @@ import org.mapdb.volume.Volume;
  * seam, so that the simulator tears and loses tables like any file.
  *
  * <p>The file is written through a channel and mapped only to be read: a full disk then fails a write, which can be handled, where it
- * would be a fault of memory under a mapping; and filling is no slower (docs/decisions/0003).
+ * would be a fault of memory under a mapping ({@link PagedVolume}, docs/decisions/0003).
  */
 final class SsTableImage {
 
-    /** A small table's file grows by this much at a time, a large one's by sixteen times as much. */
-    private static final long SMALL_INCREMENT_BYTES = 1 << 20;
-
-    private static final long LARGE_TABLE_BYTES = 16 << 20;
-
     private final Disk disk;
     private final String name;
-    private final @Nullable Volume volume;
+    private final Volume volume;
     private final DB db;
     private long unsyncedBytes;
 
-    private SsTableImage(Disk disk, String name, @Nullable Volume volume, DB db) {
+    private SsTableImage(Disk disk, String name, Volume volume) {
         this.disk = disk;
         this.name = name;
         this.volume = volume;
-        this.db = db;
+        this.db = DBMaker.volumeDB(volume, false).concurrencyDisable().make();
     }
 
     /** An empty store that will be a file of this name. */
-    static SsTableImage begin(Disk disk, String name, long expectedBytes) throws IOException {
+    static SsTableImage begin(Disk disk, String name) throws IOException {
         disk.delete(name);
         Optional<Path> path = disk.path(name);
         if (path.isEmpty()) {
-            Volume volume = ByteArrayVol.FACTORY.makeVolume(null, false);
-            return new SsTableImage(
-                    disk,
-                    name,
-                    volume,
-                    DBMaker.volumeDB(volume, false).concurrencyDisable().make());
+            return new SsTableImage(disk, name, ByteArrayVol.FACTORY.makeVolume(null, false));
         }
-        // MapDB makes the file, but not the folder that the disk makes with the first file in it.
+        // The disk makes a folder with the first file in it.
         disk.create(name).close();
         disk.delete(name);
-        long increment = expectedBytes >= LARGE_TABLE_BYTES ? LARGE_TABLE_BYTES : SMALL_INCREMENT_BYTES;
+        PagedVolume file = new PagedVolume(path.get());
         try {
-            DB db = DBMaker.fileDB(path.get().toFile())
-                    .fileChannelEnable()
-                    .fileLockDisable()
-                    // MapDB fills it with zeros, one KiB at a time.
-                    .allocateStartSize(SMALL_INCREMENT_BYTES)
-                    .allocateIncrement(increment)
-                    .concurrencyDisable()
-                    .make();
-            return new SsTableImage(disk, name, null, db);
+            return new SsTableImage(disk, name, file);
         } catch (DBException e) {
+            file.abandon();
+            file.close();
+            disk.delete(name);
             throw new IOException(name + ": " + e.getMessage(), e);
         }
     }
@@ -77,7 +61,7 @@ final class SsTableImage {
     /** So many bytes have been put into the store. Has them written now and then, so that there is little left to {@link #finish}. */
     void filled(int bytes) throws IOException {
         unsyncedBytes += bytes;
-        if (unsyncedBytes >= Disk.MAX_UNSYNCED_BYTES && volume == null) {
+        if (unsyncedBytes >= Disk.MAX_UNSYNCED_BYTES && volume instanceof PagedVolume) {
             unsyncedBytes = 0;
             disk.sync(name);
         }
@@ -85,9 +69,8 @@ final class SsTableImage {
 
     /** Makes the content durable; the name is not yet. */
     void finish() throws IOException {
-        // Closing does not sync; a commit does, but not a file's length.
         db.commit();
-        if (volume == null) {
+        if (volume instanceof PagedVolume) {
             db.close();
             disk.sync(name);
         } else {
@@ -98,7 +81,11 @@ final class SsTableImage {
 
     /** Lets go of it, whatever state it is in. */
     void abandon() throws IOException {
+        if (volume instanceof PagedVolume file) {
+            file.abandon();
+        }
         db.close();
+        volume.close();
         disk.delete(name);
     }
 

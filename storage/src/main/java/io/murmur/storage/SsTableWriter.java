@@ -30,7 +30,7 @@ final class SsTableWriter {
      * @param entries what the Bloom filter is made for, at one false positive in a hundred
      * @param largestCellBytes no cell is larger
      */
-    record Expected(long entries, long bytes, int largestCellBytes) {}
+    record Expected(long entries, int largestCellBytes) {}
 
     private final Disk disk;
     private final long number;
@@ -52,7 +52,7 @@ final class SsTableWriter {
         this.disk = disk;
         this.number = number;
         this.filter = BloomFilter.create(SsTable.FUNNEL, Math.max(1, expected.entries()), FALSE_POSITIVES);
-        this.image = SsTableImage.begin(disk, temporary(SsTable.fileOf(number)), expected.bytes());
+        this.image = SsTableImage.begin(disk, temporary(SsTable.fileOf(number)));
         DB.TreeMapMaker<byte[], byte[]> maker =
                 image.db().treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY);
         this.sink = (expected.largestCellBytes() > LARGE_CELL_BYTES ? maker.valuesOutsideNodesEnable() : maker)

@@ -1,11 +1,13 @@
 package io.murmur.storage;
 
+import com.google.common.collect.Lists;
 import io.murmur.kernel.Storage.ReadOutcome;
 import io.murmur.kernel.Storage.StorageFault;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,9 @@ final class WholeCells {
 
     /** So many look-ups and scans of tables may wait; then calls are refused that might need another. */
     static final int MAX_LOOK_UPS = 4096;
+
+    /** What so many writes need fits into the processor's first cache. */
+    private static final int EXPECTED_TOGETHER = 32;
 
     final Memtables memory;
     final SsTableSet tables;
@@ -67,6 +72,19 @@ final class WholeCells {
 
     void expect(List<Key> keys) {
         hot.expect(keys);
+    }
+
+    /** Shows writes in their order, each when what memory holds for its key has been brought near; see {@link RowCache#expect}. */
+    void forEachExpected(List<LogBatch.Waiting> writes, Consumer<LogBatch.Waiting> apply) {
+        for (List<LogBatch.Waiting> row : Lists.partition(writes, EXPECTED_TOGETHER)) {
+            if (row.size() > 1) {
+                List<Key> keys = new ArrayList<>(row.size());
+                row.forEach(write -> keys.add(write.key()));
+                hot.expect(keys);
+                memory.expect(keys);
+            }
+            row.forEach(apply);
+        }
     }
 
     /** Forgets all the row cache. To walk through them would hold up the loop, and most tables hold all slots. */

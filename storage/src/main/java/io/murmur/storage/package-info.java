@@ -19,7 +19,7 @@
  *   <li>{@link io.murmur.storage.PackedCells}: cells in memory, in few bytes; {@link io.murmur.storage.SortedRecords}: those of a slot in
  *       order.
  *   <li>{@link io.murmur.storage.SsTable}, {@link io.murmur.storage.SsTableMetadata}, {@link io.murmur.storage.SsTableWriter}, {@link
- *       io.murmur.storage.SsTableImage}: write-once MapDB files; {@link io.murmur.storage.SsTableKey}: keys in them.
+ *       io.murmur.storage.SsTableImage}, {@link io.murmur.storage.PagedVolume}: write-once MapDB files; {@link io.murmur.storage.SsTableKey}: keys in them.
  *   <li>{@link io.murmur.storage.SsTableSet}: which tables there are; {@link io.murmur.storage.Manifest}: the file that says so.
  *   <li>{@link io.murmur.storage.MergingIterator}: several tables read as one; {@link io.murmur.storage.Compaction}, {@link
  *       io.murmur.storage.CompactionSchedule}: several made one.
