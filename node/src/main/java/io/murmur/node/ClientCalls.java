@@ -149,7 +149,9 @@ final class ClientCalls {
         receiver.call(request, cameNanos, channel.eventLoop(), answer -> {
             inFlight--;
             inFlightBytes -= bytes;
-            room.answered(bytes, System.nanoTime() - cameNanos);
+            if (bytes > 0) {
+                room.answered(bytes, System.nanoTime() - cameNanos);
+            }
             reply(whole.apply(answer));
         });
     }

@@ -7,6 +7,7 @@ import io.murmur.kernel.message.Credentials;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.IdentityClaim;
 import io.murmur.kernel.message.Message;
+import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.ring.NodeId;
@@ -59,6 +60,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     /** Those of a client that has been let in; null before, and for a node. */
     private @Nullable ClientCalls calls;
+
+    /** Those of a node that has been let in; null before, and for a client. */
+    private @Nullable PeerReads reads;
 
     private enum Stage {
         /** It has yet to greet, and before that to agree on TLS where security is on. */
@@ -152,6 +156,17 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             ofClient.take(request, user);
             return;
         }
+        if (reads != null && node != null && stage == Stage.WELCOME) {
+            if (read instanceof PeerReply reply) {
+                receiver.receive(node, reply);
+                return;
+            }
+            if (read instanceof PeerRequest request && server.hasRing()) {
+                reads.take(request);
+                return;
+            }
+            reads.endRow();
+        }
         switch ((Message) read) {
             case Message ignored when stage == Stage.ENDED -> LOG.trace("behind the end: {}", ignored);
             case Message first when stage == Stage.UNKNOWN -> greet(ctx, first);
@@ -178,6 +193,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (calls != null) {
             calls.endRow(user);
+        }
+        if (reads != null) {
+            reads.endRow();
         }
         ctx.fireChannelReadComplete();
     }
@@ -288,6 +306,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             calls = ofClient;
             server.letIn(ctx.channel(), ofClient::hasRoom);
         } else {
+            reads = new PeerReads(receiver, peer);
             server.letIn(ctx.channel(), bytes -> true);
             server.opened(peer, this);
         }

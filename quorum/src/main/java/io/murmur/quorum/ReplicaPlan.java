@@ -44,7 +44,7 @@ final class ReplicaPlan {
     /** Who may stand in for owners, nearest first; found when it is first asked for. */
     private @Nullable List<Member> standIns;
 
-    private final Map<Level.Named, QuorumRule> requirements = new EnumMap<>(Level.Named.class);
+    private final Map<Level.Named, QuorumRule> requirements;
 
     /** As a coordinator sees them that takes part in the ring, or never has. */
     ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator) {
@@ -86,6 +86,21 @@ final class ReplicaPlan {
         }
         regionMasks = Arrays.copyOf(masks, regions.size());
         zoneMask = zone;
+        requirements = new EnumMap<>(Level.Named.class);
+    }
+
+    /** That of another partition with the same owners and next owners. They share all they can, so that it stays in the processor's cache. */
+    ReplicaPlan(ReplicaPlan alike, int partition) {
+        this.ring = alike.ring;
+        this.partition = partition;
+        this.epoch = ring.since(partition);
+        this.replicas = alike.replicas;
+        this.owners = alike.owners;
+        this.self = alike.self;
+        this.lists = alike.lists;
+        this.regionMasks = alike.regionMasks;
+        this.zoneMask = alike.zoneMask;
+        this.requirements = alike.requirements;
     }
 
     private static List<NodeId> union(List<NodeId> current, List<NodeId> next) {

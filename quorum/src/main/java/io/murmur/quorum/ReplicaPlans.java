@@ -37,8 +37,12 @@ final class ReplicaPlans {
 
     private ReplicaPlan[][] placements = new ReplicaPlan[0][];
 
+    private final Map<Owners, ReplicaPlan> byOwners = new HashMap<>();
+
     /** The own node as of the last ring that it took part in: one that has left still finishes its clients' calls, and where it stands. */
     private @Nullable Member local;
+
+    private record Owners(int replicas, List<NodeId> now, List<NodeId> next) {}
 
     ReplicaPlans(QuorumEnvironment environment, Caches caches) {
         this.environment = environment;
@@ -56,16 +60,24 @@ final class ReplicaPlans {
         if (!ring.equals(placed)) {
             placed = ring;
             findSelf(ring);
+            byOwners.clear();
             placements = new ReplicaPlan[ring.replicas() + 1][ring.partitions()];
         }
         int capped = Math.min(replicas, ring.replicas());
         int partition = ring.partitionOf(slot);
         ReplicaPlan known = placements[capped][partition];
         if (known == null) {
-            known = new ReplicaPlan(ring, partition, capped, environment.self(), local);
+            known = plan(ring, partition, capped);
             placements[capped][partition] = known;
         }
         return known;
+    }
+
+    private ReplicaPlan plan(Ring ring, int partition, int replicas) {
+        ReplicaPlan alike = byOwners.computeIfAbsent(
+                new Owners(replicas, ring.owners(partition, replicas), ring.nextOwners(partition, replicas)),
+                ignored -> new ReplicaPlan(ring, partition, replicas, environment.self(), local));
+        return new ReplicaPlan(alike, partition);
     }
 
     private void findSelf(Ring ring) {

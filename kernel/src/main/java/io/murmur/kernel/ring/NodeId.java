@@ -1,6 +1,7 @@
 package io.murmur.kernel.ring;
 
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Id of a node (or a client): a UUID kept on its disk. Ordered as unsigned 128-bit numbers, so the order is that of the text form. */
 public record NodeId(long high, long low) implements Comparable<NodeId> {
@@ -26,6 +27,17 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
     public int compareTo(NodeId other) {
         int byHigh = Long.compareUnsigned(high, other.high);
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
+    }
+
+    /** Written out, as is the hash: what records get by themselves is slow until it is compiled, and each call compares ids. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NodeId that && high == that.high && low == that.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(high) + Long.hashCode(low);
     }
 
     @Override

@@ -95,7 +95,11 @@ public final class Ring {
         this.byId = index(this.members, transition);
         this.hasOneRegion =
                 byId.values().stream().map(Member::region).distinct().count() <= 1;
-        this.owners = owners.stream().map(List::copyOf).toList();
+        // There are few different lists, and each call looks at one: as few objects they stay in the processor's cache.
+        Map<List<NodeId>, List<NodeId>> distinct = new HashMap<>();
+        this.owners = owners.stream()
+                .map(list -> distinct.computeIfAbsent(list, List::copyOf))
+                .toList();
         this.voters = List.copyOf(voters);
         this.since = List.copyOf(since);
         this.transition = transition;
@@ -315,7 +319,7 @@ public final class Ring {
     }
 
     public int partitionOf(int slot) {
-        return slot / slotsPerPartition();
+        return slot * partitions / Slots.COUNT;
     }
 
     public int slotsPerPartition() {

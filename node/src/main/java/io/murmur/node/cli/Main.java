@@ -78,6 +78,7 @@ public final class Main implements Callable<Integer> {
     public static void main(String[] arguments) {
         lookNamesUpAnew();
         chooseLogFormat();
+        lookForNoLeaks();
         System.exit(commandLine().execute(arguments));
     }
 
@@ -90,6 +91,11 @@ public final class Main implements Callable<Integer> {
                 .allMatch(name -> ClassLoader.getSystemResource(name) == null)) {
             System.getProperties().putIfAbsent("logback.configurationFile", "io/murmur/node/logback.xml");
         }
+    }
+
+    /** Keeps Netty from taking stack traces for one buffer in 128, unless the user asks for them; tests do. To be called before Netty is used. */
+    static void lookForNoLeaks() {
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
     /** Has this process find out soon when a name gets another address. To be called before any name is looked up: later it has no effect. */

@@ -22,9 +22,6 @@ final class CommandPipeline {
     /** What answers are taken to be in the beginning: 16 commands are under way until they have shown to be smaller. */
     private static final int FIRST_GUESS = 1 << 20;
 
-    /** Pairs of keys that are compared before a command simply waits: this is the loop of a shard, and a request has a million words. */
-    private static final long MAX_COMPARED = 1 << 16;
-
     /** Who has more messages waiting behind a long command is closed, as who does not read them. */
     private static final int MOST_WAITING = 100_000;
 
@@ -32,6 +29,7 @@ final class CommandPipeline {
     private static final int BLOCKED_MILLIS = 200;
 
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
+    private final KeysUnderWay keys = new KeysUnderWay();
     private int underWay;
     private long commands;
     private int writesUnderWay;
@@ -65,39 +63,15 @@ final class CommandPipeline {
         if (next.isAlone()) {
             return true;
         }
-        boolean reads = next.command().isReadOnly();
-        if (reads && writesUnderWay == 0) {
-            return false;
-        }
-        long compared = 0;
-        for (PendingCommand before : pending) {
-            if (before.reply != null || before.resolved == null || (reads && !before.isWrite())) {
-                continue;
-            }
-            int[] keys = before.resolved.keys();
-            compared += (long) keys.length * next.keys().length;
-            if (compared > MAX_COMPARED || haveOneInCommon(keys, next.keys())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean haveOneInCommon(int[] a, int[] b) {
-        for (int one : a) {
-            for (int other : b) {
-                if (one == other) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        boolean writes = !next.command().isReadOnly();
+        return (writes || writesUnderWay > 0) && keys.meet(next.keys(), writes);
     }
 
     /** A command begins. */
     void begin(PendingCommand command, ResolvedCommand resolved) {
         pending.add(command);
         hold(command, resolved.request().bytes());
+        keys.begun(command);
         underWay++;
         commands++;
         isAlone |= resolved.isAlone();
@@ -136,6 +110,7 @@ final class CommandPipeline {
 
     /** A command that had begun has its answer. */
     void ended(PendingCommand command) {
+        keys.ended(command);
         underWay--;
         isAlone = false;
         writesUnderWay -= command.isWrite() ? 1 : 0;

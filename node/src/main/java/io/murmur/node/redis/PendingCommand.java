@@ -29,6 +29,9 @@ final class PendingCommand implements Consumer<Reply> {
     long heldBytes;
     boolean isBeginning = true;
 
+    /** Whether {@link KeysUnderWay} has them. */
+    boolean areKeysNoted;
+
     /** @param ended told the answer */
     PendingCommand(
             @Nullable ResolvedCommand resolved,
@@ -61,5 +64,10 @@ final class PendingCommand implements Consumer<Reply> {
 
     boolean isWrite() {
         return resolved != null && !resolved.command().isReadOnly();
+    }
+
+    /** Returns the hashes of its keys. */
+    int[] keys() {
+        return resolved == null ? new int[0] : resolved.keys();
     }
 }

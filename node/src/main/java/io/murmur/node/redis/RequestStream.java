@@ -109,8 +109,10 @@ final class RequestStream {
     }
 
     /** A request has been answered. */
-    void answered(long longBytes, long tookNanos) {
-        room.answered(longBytes, tookNanos);
+    void answered(long longBytes, long beganNanos) {
+        if (longBytes > 0) {
+            room.answered(longBytes, System.nanoTime() - beganNanos);
+        }
     }
 
     /** Releases the bytes that have been read, or all. */

@@ -1,0 +1,53 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.engine.Receiver;
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.Message;
+import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.ring.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class PeerReadsTest implements Receiver {
+    private static final NodeId PEER = new NodeId(1, 1);
+    private static final Key KEY = Key.of("default", "key");
+
+    private final List<String> happened = new ArrayList<>();
+    private final PeerReads reads = new PeerReads(this, PEER);
+
+    @Test
+    void readsAreExpectedTogetherAndNoWritePassesThem() {
+        reads.take(new PeerRequest.Read(1, 1, 0, KEY, true));
+        reads.take(new PeerRequest.ReadDigest(2, 1, 0, KEY));
+        reads.take(new PeerRequest.Write(3, 1, 0, KEY, new Cell.Tombstone(new Version(1, PEER))));
+        reads.take(new PeerRequest.ReadDigest(4, 1, 0, KEY));
+        reads.endRow();
+        reads.endRow();
+
+        assertThat(happened).containsExactly("2 keys", "1", "2", "3", "1 keys", "4");
+    }
+
+    @Override
+    public void receive(NodeId from, Message message) {
+        happened.add(String.valueOf(((PeerRequest) message).id()));
+    }
+
+    @Override
+    public void expect(List<Key> keys) {
+        happened.add(keys.size() + " keys");
+    }
+
+    @Override
+    public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
+        throw new AssertionError(request);
+    }
+}
