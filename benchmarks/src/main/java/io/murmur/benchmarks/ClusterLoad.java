@@ -59,6 +59,7 @@ import picocli.CommandLine.Spec;
             DrillsCommand.class,
             LocksCommand.class,
             RedisComparison.class,
+            CostCommand.class,
             HashCost.class,
             PeersCommand.class,
             CacheableCommand.class,

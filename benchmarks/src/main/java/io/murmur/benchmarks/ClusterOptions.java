@@ -63,13 +63,41 @@ public final class ClusterOptions {
 
     /** The same on hosts of their own. */
     public LocalCluster start(LocalCluster.Hosts hosts) throws IOException, InterruptedException {
+        return start(hosts, data, basePort);
+    }
+
+    /**
+     * Starts as many nodes of another build, by its launcher.
+     *
+     * @param folder for their data, within that of the others
+     * @param portOffset so much higher their ports are
+     */
+    LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
+        LocalCluster.Hosts launched = new LocalCluster.Hosts() {
+            @Override
+            public String address(int node) {
+                return "127.0.0.1";
+            }
+
+            @Override
+            public List<String> run(int node, List<String> command) {
+                List<String> line = new ArrayList<>(command.subList(command.indexOf("node"), command.size()));
+                line.addFirst(home.resolve("murmur").toAbsolutePath().toString());
+                return line;
+            }
+        };
+        return start(launched, data.resolve(folder), basePort + portOffset);
+    }
+
+    private LocalCluster start(LocalCluster.Hosts hosts, Path folder, int port)
+            throws IOException, InterruptedException {
         if (nodes < 1 || shards < 1) {
             throw new IOException("--nodes and --shards must be at least 1");
         }
         List<String> flags = new ArrayList<>(
                 List.of("--set", "shards=" + shards, "--set", "caches=default:durability=" + durability));
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
-        LocalCluster cluster = new LocalCluster(data, basePort, nodes, nodes, flags, jvmFlags(), hosts);
+        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, jvmFlags(), hosts);
         cluster.checkPorts();
         cluster.prepareFolder();
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));

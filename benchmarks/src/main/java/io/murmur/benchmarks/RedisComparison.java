@@ -1,11 +1,12 @@
 package io.murmur.benchmarks;
 
+import io.murmur.benchmarks.RedisLoads.Server;
+import io.murmur.benchmarks.RedisLoads.Turn;
 import io.murmur.benchmarks.RedisProcesses.Appending;
 import io.murmur.benchmarks.driver.JsonLine;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,13 +28,13 @@ import picocli.CommandLine.Spec;
         description = {
             "GET at level ONE on three nodes against one Redis that keeps nothing on disk, without and with -P 16; SET at QUORUM on three nodes"
                     + " against a Redis Cluster of three masters and three replicas with appendfsync always.",
-            "Each pair runs in turns, ours and theirs: three that do not count, then two that do; the servers of the pair are all up, and only"
+            "Each pair runs in turns, ours and theirs: three that do not count, then three that do; the servers of the pair are all up, and only"
                     + " one side is asked.",
             "Needs redis-server, redis-cli and redis-benchmark on the path."
         })
 final class RedisComparison implements Callable<Integer> {
 
-    private static final int TURNS = 2;
+    private static final int TURNS = 3;
 
     /** Turns that do not count, before the first that does: three JVMs on few processors compile for a million writes. */
     private static final int WARM_UP_TURNS = 3;
@@ -61,28 +62,6 @@ final class RedisComparison implements Callable<Integer> {
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
-
-    /** Who is asked: an address, how the benchmark is told, and the processes that share the work. */
-    private record Side(int port, List<String> flags, List<ProcessHandle> processes) {}
-
-    /** What one turn has shown. */
-    private record Turn(double operationsPerSecond, double p50Millis, double p99Millis, double cpuMicrosPerOperation) {
-
-        /** Of several, each figure's mean. */
-        static Turn mean(List<Turn> turns) {
-            return new Turn(
-                    turns.stream()
-                            .mapToDouble(Turn::operationsPerSecond)
-                            .average()
-                            .orElseThrow(),
-                    turns.stream().mapToDouble(Turn::p50Millis).average().orElseThrow(),
-                    turns.stream().mapToDouble(Turn::p99Millis).average().orElseThrow(),
-                    turns.stream()
-                            .mapToDouble(Turn::cpuMicrosPerOperation)
-                            .average()
-                            .orElseThrow());
-        }
-    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -112,36 +91,22 @@ final class RedisComparison implements Callable<Integer> {
         facts.put("valueBytes", valueBytes);
         facts.put("keys", keys);
         try (LocalCluster nodes = cluster.start()) {
-            Side one = ours(nodes, "one", List.of());
-            Side quorum = ours(nodes, "quorum", List.of("--cluster"));
+            // The benchmark has words for a user only, so the level is said in the user's name.
+            Server one = Server.of("three nodes", nodes, "--user", "default?level=one", "-a", "none");
+            Server quorum =
+                    Server.of("three nodes", nodes, "--user", "default?level=quorum", "-a", "none", "--cluster");
             try (RedisProcesses redis =
                     RedisProcesses.one(cluster.data.resolve("redis"), peerPort(nodes), Appending.NO)) {
-                Side theirs = new Side(redis.port(), List.of(), redis.handles());
-                fill(one);
-                fill(theirs);
-                compare("GET at ONE", one, "one Redis", theirs, List.of("-t", "get"), calls, facts, out);
-                compare(
-                        "GET at ONE, -P 16",
-                        one,
-                        "one Redis",
-                        theirs,
-                        List.of("-t", "get", "-P", "16"),
-                        4 * calls,
-                        facts,
-                        out);
+                Server theirs = Server.of("one Redis", redis);
+                loads().fill(one);
+                loads().fill(theirs);
+                compare("GET at ONE", one, theirs, "get", 1, facts, out);
+                compare("GET at ONE, -P 16", one, theirs, "get", 16, facts, out);
             }
             try (RedisProcesses redis =
                     RedisProcesses.cluster(cluster.data.resolve("redis-cluster"), peerPort(nodes), Appending.ALWAYS)) {
-                Side theirs = new Side(redis.port(), List.of("--cluster"), redis.handles());
-                compare(
-                        "SET at QUORUM",
-                        quorum,
-                        "Redis Cluster 3 + 3",
-                        theirs,
-                        List.of("-t", "set"),
-                        calls,
-                        facts,
-                        out);
+                Server theirs = Server.of("Redis Cluster 3 + 3", redis, "--cluster");
+                compare("SET at QUORUM", quorum, theirs, "set", 1, facts, out);
             }
         }
         out.println(JsonLine.of(facts));
@@ -153,50 +118,40 @@ final class RedisComparison implements Callable<Integer> {
         return nodes.port(0) + PEER_OFFSET;
     }
 
-    /** The nodes at this level; the benchmark, which has words for a user only, says it in the user's name. */
-    private static Side ours(LocalCluster nodes, String level, List<String> flags) {
-        List<ProcessHandle> processes = new ArrayList<>();
-        for (int node = 0; node < nodes.size(); node++) {
-            processes.add(nodes.process(node).toHandle());
-        }
-        List<String> all = new ArrayList<>(List.of("--user", "default?level=" + level, "-a", "none"));
-        all.addAll(flags);
-        return new Side(nodes.respPort(0), all, processes);
-    }
-
-    private void fill(Side side) throws IOException, InterruptedException {
-        run(side, List.of("-t", "set"), 4L * keys);
+    private RedisLoads loads() {
+        return new RedisLoads(clients, valueBytes, keys);
     }
 
     private void compare(
             String what,
-            Side ours,
-            String peer,
-            Side theirs,
-            List<String> test,
-            long count,
+            Server ours,
+            Server theirs,
+            String command,
+            int pipelined,
             Map<String, Object> facts,
             PrintWriter out)
             throws IOException, InterruptedException {
+        String peer = theirs.name();
+        long count = pipelined > 1 ? 4 * calls : calls;
         for (int turn = 0; turn < WARM_UP_TURNS; turn++) {
-            run(ours, test, count);
-            run(theirs, test, count);
+            loads().calls(count, ours, command, pipelined);
+            loads().calls(count, theirs, command, pipelined);
         }
         List<Turn> own = new ArrayList<>();
         List<Turn> other = new ArrayList<>();
         for (int turn = 0; turn < TURNS; turn++) {
-            own.add(show(what, "three nodes", run(ours, test, count), null, out));
-            other.add(show("", peer, run(theirs, test, count), null, out));
+            own.add(show(what, "three nodes", loads().calls(count, ours, command, pipelined), null, out));
+            other.add(show("", peer, loads().calls(count, theirs, command, pipelined), null, out));
         }
-        Turn a = Turn.mean(own);
-        Turn b = Turn.mean(other);
-        double ratio = a.operationsPerSecond / b.operationsPerSecond;
-        show("", "mean, three nodes", a, ratio, out);
-        show("", "mean, " + peer, b, null, out);
-        facts.put(what + ": operationsPerSecond", a.operationsPerSecond);
-        facts.put(what + ": cpuMicros", a.cpuMicrosPerOperation);
-        facts.put(what + ": " + peer + " operationsPerSecond", b.operationsPerSecond);
-        facts.put(what + ": " + peer + " cpuMicros", b.cpuMicrosPerOperation);
+        Turn a = Turn.median(own);
+        Turn b = Turn.median(other);
+        double ratio = a.callsPerSecond() / b.callsPerSecond();
+        show("", "median, three nodes", a, ratio, out);
+        show("", "median, " + peer, b, null, out);
+        facts.put(what + ": operationsPerSecond", a.callsPerSecond());
+        facts.put(what + ": cpuMicros", a.cpuMicros());
+        facts.put(what + ": " + peer + " operationsPerSecond", b.callsPerSecond());
+        facts.put(what + ": " + peer + " cpuMicros", b.cpuMicros());
         facts.put(what + ": ratio", ratio);
     }
 
@@ -206,44 +161,12 @@ final class RedisComparison implements Callable<Integer> {
                 "%-22s %-22s %,14.0f %9.2f %9.2f %12.1f%s%n",
                 what,
                 whom,
-                turn.operationsPerSecond,
-                turn.p50Millis,
-                turn.p99Millis,
-                turn.cpuMicrosPerOperation,
+                turn.callsPerSecond(),
+                turn.p50Millis(),
+                turn.p99Millis(),
+                turn.cpuMicros(),
                 ratio == null ? "" : String.format(Locale.ROOT, "   %.2f times", ratio));
         out.flush();
         return turn;
-    }
-
-    private Turn run(Side side, List<String> test, long count) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(
-                "redis-benchmark",
-                "-p",
-                String.valueOf(side.port),
-                "-c",
-                String.valueOf(clients),
-                "-d",
-                String.valueOf(valueBytes),
-                "-r",
-                String.valueOf(keys),
-                "-n",
-                String.valueOf(count),
-                "--csv"));
-        line.addAll(side.flags);
-        line.addAll(test);
-        CpuTimes cpu = new CpuTimes();
-        side.processes.forEach(process -> cpu.watch(String.valueOf(process.pid()), process));
-        Map<String, Long> before = cpu.readMicros();
-        Process benchmark = new ProcessBuilder(line).redirectErrorStream(true).start();
-        String output = new String(benchmark.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (benchmark.waitFor() != 0) {
-            throw new IOException("redis-benchmark failed: " + output.strip());
-        }
-        Map<String, Double> costs = CpuTimes.microsPerOperation(before, cpu.readMicros(), count);
-        double servers = side.processes.stream()
-                .mapToDouble(process -> costs.getOrDefault(String.valueOf(process.pid()), 0.0))
-                .sum();
-        RedisPeer.Rate rate = RedisPeer.parse(output, servers);
-        return new Turn(rate.operationsPerSecond(), rate.p50Millis(), rate.p99Millis(), rate.cpuMicrosPerOperation());
     }
 }

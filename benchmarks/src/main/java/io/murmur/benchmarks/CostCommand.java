@@ -1,0 +1,212 @@
+package io.murmur.benchmarks;
+
+import io.murmur.benchmarks.RedisLoads.Server;
+import io.murmur.benchmarks.RedisLoads.Turn;
+import io.murmur.benchmarks.RedisProcesses.Appending;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Command that measures the processor time of a Redis client's call, beside Valkey and a former build: {@code ./murmur bench cost}. */
+@Command(
+        name = "cost",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "What a SET and a GET of redis-benchmark cost three nodes together at the default level: alone, 16 in a pipeline, in a bulk load"
+                    + " over one connection, and in the first 10 s after a start. In turns with one Valkey that syncs each write, one that"
+                    + " keeps nothing on disk, and perhaps another build of Murmur. Of each row the turn of median cost is shown.",
+            "Needs valkey-server, redis-cli and redis-benchmark on the path."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  ./murmur bench cost",
+            "  ./murmur bench cost --former ../murmur-before --clients 16,512 --name cost-connections"
+        })
+final class CostCommand implements Callable<Integer> {
+    private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
+    private static final int PIPELINED = 16;
+    private static final int FORMER_OFFSET = 100;
+    private static final int PEER_OFFSET = 4000;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--clients",
+            split = ",",
+            defaultValue = "64",
+            description = "connections; several give rows for each (default: ${DEFAULT-VALUE})")
+    private List<Integer> clients = List.of();
+
+    @Option(names = "--value-bytes", defaultValue = "100", description = "of each value (default: ${DEFAULT-VALUE})")
+    private int valueBytes;
+
+    @Option(names = "--keys", defaultValue = "100000", description = "different keys (default: ${DEFAULT-VALUE})")
+    private int keys;
+
+    @Option(
+            names = "--bulk",
+            defaultValue = "1000000",
+            description = "new keys in each turn of the bulk load; 0 leaves it out (default: ${DEFAULT-VALUE})")
+    private int bulk;
+
+    @Option(names = "--seconds", defaultValue = "2", description = "of a turn, about (default: ${DEFAULT-VALUE})")
+    private double seconds;
+
+    @Option(names = "--turns", defaultValue = "3", description = "that count, of each row (default: ${DEFAULT-VALUE})")
+    private int turns;
+
+    @Option(
+            names = "--server",
+            paramLabel = "PROGRAM",
+            defaultValue = "valkey-server",
+            description = "the peer; redis-server does as well (default: ${DEFAULT-VALUE})")
+    private String program = "valkey-server";
+
+    @Option(names = "--former", paramLabel = "FOLDER", description = "of another build of Murmur, to be measured too")
+    private @Nullable Path former;
+
+    @Option(
+            names = "--name",
+            defaultValue = "cost",
+            description = "of the files of results (default: ${DEFAULT-VALUE})")
+    private String name = "cost";
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private ResultOptions results = new ResultOptions();
+
+    /** One turn of a row. */
+    private interface Load {
+        Turn on(Server server) throws IOException, InterruptedException;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        check();
+        Results page = new Results(
+                spec.commandLine().getOut(),
+                "The cost of a call",
+                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                RedisProcesses.output(List.of(program, "--version")).strip().replaceAll(" sha=.*", "") + "; "
+                        + cluster.words());
+        RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
+        Map<Server, Turn> cold = new LinkedHashMap<>();
+        try (LocalCluster nodes = cluster.start()) {
+            warmUp(Server.of("Murmur", nodes), loads, cold);
+            try (LocalCluster before = former == null ? null : cluster.startBuild(former, "former", FORMER_OFFSET);
+                    RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
+                    RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO)) {
+                if (before != null) {
+                    warmUp(Server.of("former build", before), loads, cold);
+                }
+                List<Server> servers = new ArrayList<>(cold.keySet());
+                for (Server peer : List.of(Server.of("peer, synced", synced), Server.of("peer, in memory", memory))) {
+                    loads.fill(peer);
+                    servers.add(peer);
+                }
+                page.header("load", "server", "calls a second", "p99, ms", "µs of all servers a call");
+                cold.forEach((server, turn) -> show("SET, first 10 s", server, turn, page));
+                measure(servers, page);
+            }
+        }
+        page.write(results.folder(), name);
+        return 0;
+    }
+
+    private void check() throws IOException {
+        if (turns < 1 || keys < 1 || valueBytes < 1 || clients.stream().anyMatch(count -> count < 1)) {
+            throw new IOException("--turns, --keys, --value-bytes and --clients must be at least 1");
+        }
+        if (!(seconds > 0) || bulk < 0) {
+            throw new IOException("--seconds must be more than 0, and --bulk must not be negative");
+        }
+        if (former != null && !Files.isExecutable(former.resolve("murmur"))) {
+            throw new IOException("there is no launcher 'murmur' in " + former + "; give --former a built checkout");
+        }
+    }
+
+    private RedisProcesses peer(int port, Appending appending) throws IOException, InterruptedException {
+        return RedisProcesses.one(program, cluster.data().resolve("peer-" + port), port, appending);
+    }
+
+    /** Measures the first seconds of nodes that have just started, and lets them compile all that follows. */
+    private void warmUp(Server nodes, RedisLoads loads, Map<Server, Turn> cold)
+            throws IOException, InterruptedException {
+        cold.put(nodes, loads.during(FIRST_SECONDS, nodes, "set", 1));
+        loads.fill(nodes);
+        for (String command : List.of("get", "set")) {
+            loads.during(FIRST_SECONDS.dividedBy(4), nodes, command, PIPELINED);
+            loads.during(FIRST_SECONDS.dividedBy(4), nodes, command, 1);
+        }
+    }
+
+    private void measure(List<Server> servers, Results page) throws IOException, InterruptedException {
+        Duration turn = Duration.ofMillis((long) (seconds * 1000));
+        for (int connections : clients) {
+            RedisLoads loads = new RedisLoads(connections, valueBytes, keys);
+            for (int pipelined : List.of(1, PIPELINED)) {
+                for (String command : List.of("set", "get")) {
+                    String title = command.toUpperCase(Locale.ROOT)
+                            + (pipelined > 1 ? ", " + pipelined + " in a pipeline" : "")
+                            + (clients.size() > 1 ? ", " + connections + " connections" : "");
+                    row(title, servers, server -> loads.during(turn, server, command, pipelined), page);
+                }
+            }
+        }
+        if (bulk > 0) {
+            RedisLoads loads = new RedisLoads(1, valueBytes, keys);
+            row(text("%,d SETs over one connection", bulk), servers, server -> loads.bulk(server, bulk), page);
+        }
+    }
+
+    private void row(String title, List<Server> servers, Load load, Results page)
+            throws IOException, InterruptedException {
+        Map<Server, List<Turn>> all = new LinkedHashMap<>();
+        for (int turn = 0; turn < turns; turn++) {
+            for (Server server : servers) {
+                all.computeIfAbsent(server, ignored -> new ArrayList<>()).add(load.on(server));
+            }
+        }
+        all.forEach((server, own) -> show(title, server, Turn.median(own), page));
+    }
+
+    private static void show(String load, Server server, Turn turn, Results page) {
+        page.row(
+                load,
+                server.name(),
+                text("%,.0f", turn.callsPerSecond()),
+                turn.p99Millis() > 0 ? text("%.1f", turn.p99Millis()) : "",
+                text("%.1f", turn.cpuMicros()));
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("benchmark", "cost");
+        facts.put("load", load);
+        facts.put("server", server.name());
+        facts.put("callsPerSecond", turn.callsPerSecond());
+        facts.put("p99Millis", turn.p99Millis());
+        facts.put("cpuMicros", turn.cpuMicros());
+        page.fact(facts);
+    }
+
+    private static String text(String format, Object... values) {
+        return String.format(Locale.ROOT, format, values);
+    }
+}
