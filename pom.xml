@@ -534,6 +534,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
               <arg>-Werror</arg>
+              <!-- Otherwise each place that joins texts makes classes when it is first passed, on a shard's thread and at each start. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -56,8 +56,7 @@ final class EngineConfiguration {
 
     /** Returns the shard that a slot belongs to. */
     static int shardOfSlot(NodeConfiguration configuration, int slot) {
-        int slotsPerPartition = Slots.COUNT / configuration.partitions();
-        return (slot / slotsPerPartition) % configuration.shards();
+        return slot * configuration.partitions() / Slots.COUNT % configuration.shards();
     }
 
     private Membership.Settings membership(Member self, long generation) {

@@ -1,6 +1,5 @@
 package io.murmur.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.antientropy.SyncStatistics;
 import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
@@ -87,12 +86,10 @@ final class MadeUpCluster {
     }
 
     DashboardFeed feed() {
-        ObjectMapper json = new ObjectMapper();
         Member self = members.get(0);
         return new DashboardFeed(
-                json,
-                new ClusterJson(json, ConfigurationReader.read(null, Map.of(), Map.of("name", "a")), self.id()),
-                new RepairJson(json, self.id(), self.name(), new SystemClock()),
+                new ClusterJson(ConfigurationReader.read(null, Map.of(), Map.of("name", "a")), self.id()),
+                new RepairJson(self.id(), self.name(), new SystemClock()),
                 self.id(),
                 Caches.of(Map.of("default", CacheSettings.named("default"))));
     }

@@ -47,6 +47,18 @@ public final class TrainingRun implements AutoCloseable {
     /** Answers 1 each time. */
     private static final String SCRIPT = "redis.call('hset', KEYS[1], 'a', 1) return redis.call('hdel', KEYS[1], 'a')";
 
+    private static final List<String> QUESTIONS = List.of(
+            "HELLO 3",
+            "CLIENT SETINFO lib-name training",
+            "PING",
+            "INFO",
+            "CLUSTER NODES",
+            "CLUSTER SLOTS",
+            "CLUSTER SHARDS",
+            "INCR training-counter",
+            "SET training-once 1 NX",
+            "QUIT");
+
     private static final int CALLS = 12_000;
 
     private static final int IN_FLIGHT = 64;
@@ -84,6 +96,7 @@ public final class TrainingRun implements AutoCloseable {
     /** @param arguments the folder for the nodes' data, which should be empty */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Main.chooseLogFormat();
+        Main.lookForNoLeaks();
         try (TrainingRun run = new TrainingRun(Path.of(arguments[0]), CALLS)) {
             run.play();
         }
@@ -108,6 +121,7 @@ public final class TrainingRun implements AutoCloseable {
                 call(cache, level);
             }
             redisCalls(node("a").respPort());
+            redisQuestions(node("a").respPort());
             cache.blocking().clear();
             stop("c");
             call(cache, ConsistencyLevel.QUORUM);
@@ -267,6 +281,16 @@ public final class TrainingRun implements AutoCloseable {
                         .write(command("EVAL", SCRIPT, "1", "training-hash").getBytes(StandardCharsets.US_ASCII));
                 readAll(answers, ":1\r\n".length());
             }
+        }
+    }
+
+    /** What clients ask when they connect, and when a node has gone. */
+    private static void redisQuestions(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            for (String question : QUESTIONS) {
+                socket.getOutputStream().write(command(question.split(" ")).getBytes(StandardCharsets.US_ASCII));
+            }
+            socket.getInputStream().readAllBytes();
         }
     }
 

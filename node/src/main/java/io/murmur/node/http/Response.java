@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.base.Suppliers;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * A whole answer. Immutable: the bytes handed in are not copied and must not be changed.
@@ -17,7 +19,9 @@ import java.util.Map;
  */
 public record Response(HttpResponseStatus status, String contentType, byte[] body, Map<String, String> headers) {
 
-    private static final ObjectWriter JSON = new ObjectMapper().writerWithDefaultPrettyPrinter();
+    /** Made when it is first needed: it would be an eighth of a node's start. */
+    private static final Supplier<ObjectWriter> JSON =
+            Suppliers.memoize(() -> new ObjectMapper().writerWithDefaultPrettyPrinter());
 
     public static Response json(JsonNode body) {
         return json(HttpResponseStatus.OK, body);
@@ -25,7 +29,7 @@ public record Response(HttpResponseStatus status, String contentType, byte[] bod
 
     public static Response json(HttpResponseStatus status, JsonNode body) {
         try {
-            return of(status, "application/json", JSON.writeValueAsString(body) + "\n");
+            return of(status, "application/json", JSON.get().writeValueAsString(body) + "\n");
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a tree that is no JSON", e);
         }

@@ -40,6 +40,13 @@ public final class ClientSession {
         /** Whether the other side has closed it, or its half of it, be it behind commands that are not read yet: it may still read answers. */
         boolean hasEnded();
 
+        /**
+         * Whether the client has gone while this process stood still: it may have sent the same by way of another node, and written more since. On its loop.
+         *
+         * @param nowNanos by {@link System#nanoTime}
+         */
+        boolean hasGivenUp(long nowNanos);
+
         /** Sends what was not asked for, between two answers. On its loop. */
         void push(Reply message);
 

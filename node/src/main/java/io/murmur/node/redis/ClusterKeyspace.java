@@ -101,7 +101,7 @@ final class ClusterKeyspace implements Keyspace {
     }
 
     private long writeDeadline(CommandCall call) {
-        return call.nanos() + writeNanos;
+        return call.nanosOfWrite() + writeNanos;
     }
 
     private static void refuse(CommandCall call, Failure failure) {
@@ -220,7 +220,7 @@ final class ClusterKeyspace implements Keyspace {
     @Override
     public void clear(CommandCall call, Runnable then) {
         String cache = call.cache().name();
-        long deadline = call.nanos() + Math.max(writeNanos, MIN_PAGE_NANOS);
+        long deadline = call.nanosOfWrite() + Math.max(writeNanos, MIN_PAGE_NANOS);
         dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null), reply -> {
             int partitionEnd = ring.get().slotsPerPartition() - 1;
             // One partition's mark stands for all: it is what WAIT asks for.

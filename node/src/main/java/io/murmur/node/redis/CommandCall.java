@@ -117,6 +117,19 @@ public final class CommandCall {
         return isBeginning ? beganNanos : System.nanoTime();
     }
 
+    /**
+     * The same for a step that is about to write.
+     *
+     * @throws CommandRefusal when its client has given up: the step would bury what that has written since
+     */
+    long nanosOfWrite() {
+        long now = nanos();
+        if (session.line().hasGivenUp(now)) {
+            throw new CommandRefusal("TIMEOUT this node has stood still, and the client has left meanwhile");
+        }
+        return now;
+    }
+
     /** A part of it, done at the same levels; that a part has changed something is known of the whole. */
     public CommandCall part(Consumer<Reply> partThen) {
         return new CommandCall(request, session, levels, cache, this, staged, partThen);

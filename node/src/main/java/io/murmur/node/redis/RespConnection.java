@@ -53,6 +53,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** The end of the last pause of this process after which the client was known to be there still. */
     private long lastPauseNanos;
 
+    private boolean hasGivenUp;
     private String lastCommand = "NULL";
     /** When bytes came last. */
     private long heardNanos = sinceNanos;
@@ -262,7 +263,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     break;
                 }
                 waiting = null;
-                if (isGivenUp()) {
+                if (hasGivenUp(commandClock.lastNanos())) {
                     isClosing = true;
                     break;
                 }
@@ -296,18 +297,17 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         closeIfDone();
     }
 
-    /** Returns whether the client has gone while this process stood still: it may have sent the same by way of another node. */
-    private boolean isGivenUp() {
-        long pauseNanos = server.pauses().lastEnd(commandClock.lastNanos());
-        if (pauseNanos == lastPauseNanos) {
-            return false;
+    @Override
+    public boolean hasGivenUp(long nowNanos) {
+        long pauseNanos = server.pauses().lastEnd(nowNanos);
+        if (pauseNanos != lastPauseNanos && !hasGivenUp) {
+            lastPauseNanos = pauseNanos;
+            hasGivenUp = isClosed || server.pauses().hasLeft(channel, pauseNanos);
+            if (hasGivenUp) {
+                server.note(host() + ": it has left while this node stood still; what it had asked for is not begun");
+            }
         }
-        lastPauseNanos = pauseNanos;
-        if (!server.pauses().hasLeft(channel, pauseNanos)) {
-            return false;
-        }
-        server.note(host() + ": it has left while this node stood still; what it had asked for is not begun");
-        return true;
+        return hasGivenUp;
     }
 
     private boolean hasRoom() {
@@ -375,7 +375,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         Reply reply = resolver.told(command, answer);
         command.reply = reply;
         pipeline.ended(command);
-        requests.answered(command.roomBytes, System.nanoTime() - command.beganNanos);
+        requests.answered(command.roomBytes, command.beganNanos);
         if (isClosed) {
             return;
         }

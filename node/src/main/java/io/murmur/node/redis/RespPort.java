@@ -79,6 +79,7 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     private final Node node;
     private final RespSettings settings;
     private final Engine engine;
+    private final ScriptCommands scripts;
     private final Commands commands;
     private final Statistics statistics;
     private final RespServer server;
@@ -110,7 +111,9 @@ public final class RespPort implements RespServer.Host, NodeFacts {
         node.shards()
                 .forEach(shard ->
                         shard.loop().execute(() -> shard.quorum().expiries().tell(this::expired)));
-        this.commands = new Commands(groups());
+        Keyspace keys = new CallKeyspace(keyspace);
+        this.scripts = new ScriptCommands(keys);
+        this.commands = new Commands(groups(keys));
         this.statistics = new Statistics(commands);
         statistics.watch().slowMicros(configuration.slowRequestThreshold().toMillis() * 1000);
         this.server = new RespServer(
@@ -123,11 +126,8 @@ public final class RespPort implements RespServer.Host, NodeFacts {
         node.caches().onChanged(this::cachesChanged);
     }
 
-    private List<CommandGroup> groups() {
-        Keyspace keys = new CallKeyspace(keyspace);
+    private List<CommandGroup> groups(Keyspace keys) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
-        ScriptCommands scripts = new ScriptCommands(keys);
-        Thread.ofPlatform().daemon().name("scripts-warm-up").start(scripts::warmUp);
         List<CommandGroup> groups = List.of(
                 new ConnectionCommands(node.caches(), node.security(), this::channels),
                 new ClientCommands(port::get),
@@ -205,19 +205,26 @@ public final class RespPort implements RespServer.Host, NodeFacts {
                 keeper == null ? ignored -> {} : keeper::add,
                 bootstrap -> Server.bind(bootstrap, node.configuration().host(), settings.port(), "resp.port"));
         node.httpLoop().scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        Thread.ofPlatform().daemon().name("warm-up").start(() -> {
+            MemoryCommands.warmUp();
+            scripts.warmUp();
+        });
     }
 
     /** Who has gone, and for which slots clients are led here. */
     private void look() {
         statistics.look();
         server.tracking().look(wallMillis());
-        masterNotices.look().thenAccept(now -> {
-            if (!now.equals(seen) && now.isNearlyWhole()) {
-                seen = now;
-                int replicas = cache().replicas();
-                server.redirects().lead(SlotMap.ledHere(now, replicas), SlotMap.elsewhere(now, replicas));
-            }
-        });
+        // Not on the shard that was asked last, whose calls would wait for the maps.
+        masterNotices.look().thenAcceptAsync(this::lead, node.pageThread());
+    }
+
+    private void lead(RedisTopology now) {
+        if (!now.equals(seen) && now.isNearlyWhole()) {
+            seen = now;
+            int replicas = cache().replicas();
+            server.redirects().lead(SlotMap.ledHere(now, replicas), SlotMap.elsewhere(now, replicas));
+        }
     }
 
     /** Has clients go to other nodes, takes no new ones, and ends their connections once they have their answers. Blocks. */

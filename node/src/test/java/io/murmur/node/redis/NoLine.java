@@ -58,4 +58,9 @@ public class NoLine implements ClientSession.Line {
     public String localAddress() {
         return "127.0.0.1:2";
     }
+
+    @Override
+    public boolean hasGivenUp(long nowNanos) {
+        return false;
+    }
 }

@@ -2,6 +2,8 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.ring.Slots;
@@ -353,12 +355,20 @@ class RespConnectionTest {
 
     @Test
     void whatHasTooManyKeysToCompareWaitsAsIfItHadOneInCommon() {
-        String long1 = "del" + " a".repeat(300);
-        String long2 = "del" + " b".repeat(300);
-        send(long1, "del c", long2, "del d");
-        assertThat(begun.keySet()).containsExactly(long1, "del c");
-        end(long1);
-        assertThat(begun.keySet()).containsExactly("del c", long2, "del d");
+        String many = "del" + " a".repeat(KeysUnderWay.MOST);
+        send(many, "del c", "del d");
+        assertThat(begun.keySet()).containsExactly(many, "del c");
+        end(many);
+        assertThat(begun.keySet()).containsExactly("del c", "del d");
+    }
+
+    @Test
+    void aKeyIsWaitedForUntilTheLastReadOfItHasEnded() {
+        send("get a", "GET a", "set b 1", "set a 1");
+        end("GET a");
+        assertThat(begun.keySet()).containsExactly("get a", "set b 1");
+        end("get a");
+        assertThat(begun.keySet()).containsExactly("set b 1", "set a 1");
     }
 
     @Test
@@ -596,7 +606,11 @@ class RespConnectionTest {
     // ---- pauses of this process
 
     private void pause() {
-        pauses.lastEnd(System.nanoTime() + Duration.ofDays(2).toNanos());
+        pause(2);
+    }
+
+    private void pause(int untilDays) {
+        pauses.lastEnd(System.nanoTime() + Duration.ofDays(untilDays).toNanos());
     }
 
     @Test
@@ -621,6 +635,20 @@ class RespConnectionTest {
 
         assertThat(begun).isEmpty();
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aLaterStepOfACommandDoesNotWriteForAClientThatGaveUpMeanwhile() {
+        send("set a 1");
+        CommandCall call = Objects.requireNonNull(begun.get("set a 1"));
+        pause();
+        assertThatCode(call::nanosOfWrite).doesNotThrowAnyException();
+
+        pause(4);
+        haveLeft = true;
+
+        assertThatThrownBy(call::nanosOfWrite).isInstanceOf(CommandRefusal.class);
+        assertThatThrownBy(call::nanosOfWrite).isInstanceOf(CommandRefusal.class);
     }
 
     @Test

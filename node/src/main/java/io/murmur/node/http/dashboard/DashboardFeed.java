@@ -1,8 +1,8 @@
 package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -30,15 +30,13 @@ public final class DashboardFeed {
     /** Of a node: what moves with the clock alone, and tells nothing new. */
     private static final List<String> FLEETING = List.of("phi", "sinceMillis");
 
-    private final ObjectMapper json;
     private final ClusterJson cluster;
     private final RepairJson repairs;
     private final NodeId self;
     private final Caches caches;
 
     /** @param caches that there are */
-    public DashboardFeed(ObjectMapper json, ClusterJson cluster, RepairJson repairs, NodeId self, Caches caches) {
-        this.json = json;
+    public DashboardFeed(ClusterJson cluster, RepairJson repairs, NodeId self, Caches caches) {
         this.cluster = cluster;
         this.repairs = repairs;
         this.self = self;
@@ -72,7 +70,7 @@ public final class DashboardFeed {
 
     /** Owners are told as places in the list of members, which makes a ring of 1024 partitions one of 10 KB. */
     public ObjectNode ring(Ring ring) {
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("epoch", ring.epoch());
         page.put("partitions", ring.partitions());
         page.put("slotsPerPartition", ring.slotsPerPartition());

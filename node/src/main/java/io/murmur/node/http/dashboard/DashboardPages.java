@@ -1,6 +1,5 @@
 package io.murmur.node.http.dashboard;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -45,7 +44,6 @@ public final class DashboardPages implements Pages {
     /** After how long a browser that has lost the node comes back. */
     private static final int RETRY_MILLIS = 1000;
 
-    private final ObjectMapper json = new ObjectMapper();
     private final Node node;
     private final EventLoop loop;
     private final Duration tick;
@@ -71,9 +69,8 @@ public final class DashboardPages implements Pages {
         this.loop = loop;
         this.tick = tick;
         this.feed = new DashboardFeed(
-                json,
-                new ClusterJson(json, node.configuration(), node.self()),
-                new RepairJson(json, node.self(), node.configuration().name(), node.clock()),
+                new ClusterJson(node.configuration(), node.self()),
+                new RepairJson(node.self(), node.configuration().name(), node.clock()),
                 node.self(),
                 node.caches());
     }

@@ -1,7 +1,7 @@
 package io.murmur.node.http.pages;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EndedChange;
@@ -32,18 +32,16 @@ public final class ClusterJson {
     /** All that {@link #state} says. */
     static final List<String> STATES = List.of("alive", "suspect", "unreachable", "dead", "stopped", "left");
 
-    private final ObjectMapper json;
     private final NodeConfiguration configuration;
     private final NodeId self;
 
-    public ClusterJson(ObjectMapper json, NodeConfiguration configuration, NodeId self) {
-        this.json = json;
+    public ClusterJson(NodeConfiguration configuration, NodeId self) {
         this.configuration = configuration;
         this.self = self;
     }
 
     ObjectNode ring(Ring ring) {
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("cluster", ring.cluster().toString());
         page.put("epoch", ring.epoch());
         page.put("partitions", ring.partitions());
@@ -82,7 +80,7 @@ public final class ClusterJson {
     }
 
     private ArrayNode names(Ring ring, Collection<NodeId> nodes) {
-        ArrayNode names = json.createArrayNode();
+        ArrayNode names = JsonNodeFactory.instance.arrayNode();
         nodes.forEach(node -> names.add(name(ring, node)));
         return names;
     }
@@ -96,7 +94,7 @@ public final class ClusterJson {
         Map<NodeId, EndpointView> heard = new HashMap<>();
         endpoints.forEach(view -> heard.put(view.state().digest().node(), view));
         int partition = ring.partitionOf(key.slot());
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("cache", key.cache());
         page.put("key", new String(key.bytes(), StandardCharsets.UTF_8));
         page.put("slot", key.slot());
@@ -148,7 +146,8 @@ public final class ClusterJson {
 
     /** @param ring that knows those whom the change is about */
     ObjectNode change(Ring ring, RingChange change) {
-        return json.createObjectNode()
+        return JsonNodeFactory.instance
+                .objectNode()
                 .put("what", RingSteps.describe(ring, change))
                 .put("kind", change.getClass().getSimpleName())
                 .put("subject", change.subject().toString());
@@ -166,7 +165,7 @@ public final class ClusterJson {
     /** Everybody this node knows of: whom the ring names, and whom it has heard of besides. */
     public ObjectNode cluster(ClusterView view) {
         Ring ring = view.ring();
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("cluster", configuration.cluster());
         page.put("node", configuration.name());
         page.put("epoch", ring == null ? 0 : ring.epoch());
@@ -292,7 +291,7 @@ public final class ClusterJson {
 
     /** What rumour says, as it came. */
     ObjectNode gossip(List<EndpointView> endpoints) {
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         ArrayNode nodes = page.putArray("endpoints");
         for (EndpointView view : endpoints) {
             ObjectNode line = nodes.addObject();

@@ -1,6 +1,5 @@
 package io.murmur.node.http.pages;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.kernel.CacheSettings;
@@ -27,7 +26,7 @@ final class ClusterPages implements Pages {
 
     ClusterPages(Node node) {
         this.node = node;
-        this.json = new ClusterJson(new ObjectMapper(), node.configuration(), node.self());
+        this.json = new ClusterJson(node.configuration(), node.self());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.murmur.node.http.pages;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.antientropy.SyncShard;
 import io.murmur.antientropy.SyncStatistics;
@@ -44,13 +44,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairJson {
 
-    private final ObjectMapper json;
     private final NodeId self;
     private final String name;
     private final Clock clock;
 
-    public RepairJson(ObjectMapper json, NodeId self, String name, Clock clock) {
-        this.json = json;
+    public RepairJson(NodeId self, String name, Clock clock) {
         this.self = self;
         this.name = name;
         this.clock = clock;
@@ -82,7 +80,7 @@ public final class RepairJson {
 
     /** @param shards empty where the hints have not been read back yet */
     public ObjectNode hints(@Nullable Ring ring, List<Optional<HintsOfShard>> shards) {
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         Map<NodeId, List<HintedNode>> byTarget = new TreeMap<>();
         List<HintStatistics> counts = new ArrayList<>();
         Set<Integer> owed = new TreeSet<>();
@@ -166,7 +164,7 @@ public final class RepairJson {
     }
 
     public ObjectNode antiEntropy(List<SyncOfShard> shards) {
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("node", name);
         describe(page, shards);
         ArrayNode lines = page.putArray("shards");
@@ -276,7 +274,7 @@ public final class RepairJson {
         PartitionHere here = one.here();
         Map<NodeId, EndpointView> heard = new HashMap<>();
         endpoints.forEach(view -> heard.put(view.state().digest().node(), view));
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("partition", partition);
         page.put("firstSlot", ring.firstSlot(partition));
         page.put("lastSlot", ring.firstSlot(partition) + ring.slotsPerPartition() - 1);
@@ -323,7 +321,7 @@ public final class RepairJson {
      * @param only null for all
      */
     ObjectNode partitions(Ring ring, Map<Integer, PartitionHere> here, @Nullable Only only) {
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("node", name);
         page.put("epoch", ring.epoch());
         page.put("partitions", ring.partitions());
@@ -398,14 +396,14 @@ public final class RepairJson {
      */
     ObjectNode key(Key key, KeyReplicas.Seen seen, long purgeBoundaryMillis) {
         Cell newest = seen.newest();
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("cache", key.cache());
         page.put("key", new String(key.bytes(), StandardCharsets.UTF_8));
         page.put("slot", key.slot());
         page.put("partition", seen.partition());
         page.put("epoch", seen.ring().epoch());
         boolean allAgree = true;
-        ArrayNode lines = json.createArrayNode();
+        ArrayNode lines = JsonNodeFactory.instance.arrayNode();
         for (KeyReplicas.Copy copy : seen.copies()) {
             ObjectNode line = lines.addObject();
             line.put("name", Ring.nameOf(seen.ring(), copy.owner()));
@@ -470,7 +468,7 @@ public final class RepairJson {
 
     ObjectNode repair(RequestedRepairs.Repair repair) {
         RequestedRepairs.Sum sum = repair.soFar();
-        ObjectNode page = json.createObjectNode();
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
         page.put("node", name);
         page.put("id", repair.id());
         page.put("partitions", repair.partitions());

@@ -1,6 +1,5 @@
 package io.murmur.node.http.pages;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.KeyReplicas;
@@ -42,7 +41,7 @@ final class RepairPages implements Pages {
     RepairPages(Node node) {
         this.node = node;
         NodeConfiguration configuration = node.configuration();
-        this.json = new RepairJson(new ObjectMapper(), node.self(), configuration.name(), node.clock());
+        this.json = new RepairJson(node.self(), configuration.name(), node.clock());
         this.digests = new DigestsPage(node);
         this.repairs = new RequestedRepairs(node.self(), node.caches(), node.shards());
     }

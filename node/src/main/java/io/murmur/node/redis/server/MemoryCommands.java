@@ -114,6 +114,13 @@ public final class MemoryCommands implements CommandGroup {
         return new MemoryUsage(-1, heap.getUsed() + buffers, heap.getCommitted() + buffers, -1);
     }
 
+    /** Asks the JVM what INFO asks it: the first time that takes a tenth of a second, which no shard is to spend. From any thread. */
+    public static void warmUp() {
+        peakBytes();
+        ManagementFactory.getOperatingSystemMXBean();
+        ProcessHandle.current().info();
+    }
+
     private static long bufferBytes() {
         return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                 .filter(pool -> pool.getName().equals("direct"))

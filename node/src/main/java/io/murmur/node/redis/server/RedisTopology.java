@@ -33,6 +33,24 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
             this(member, respPort, isAlive, false, startedSeconds);
         }
 
+        /** By the id alone: {@link SlotMasters} looks places up some ten thousand times for a map, in a node that may just have started. */
+        @Override
+        public int hashCode() {
+            return member.id().hashCode();
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other
+                    || (other instanceof Place that
+                            && member.id().equals(that.member.id())
+                            && member.equals(that.member)
+                            && respPort == that.respPort
+                            && isAlive == that.isAlive
+                            && isStopping == that.isStopping
+                            && startedSeconds == that.startedSeconds);
+        }
+
         /** Forty hexadecimal digits, as clients expect them. */
         String id() {
             return RedisTopology.id(member.id());

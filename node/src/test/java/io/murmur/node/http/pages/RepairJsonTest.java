@@ -3,7 +3,6 @@ package io.murmur.node.http.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.engine.KeyReplicas;
 import io.murmur.engine.KeyReplicas.Answer;
 import io.murmur.engine.KeyReplicas.Copy;
@@ -49,7 +48,7 @@ class RepairJsonTest {
         }
     };
 
-    private final RepairJson pages = new RepairJson(new ObjectMapper(), A.id(), "a", CLOCK);
+    private final RepairJson pages = new RepairJson(A.id(), "a", CLOCK);
 
     private static Member member(long id, String name) {
         return new Member(new NodeId(0, id), name, name, 7000, "region", "zone-" + name, 1);
