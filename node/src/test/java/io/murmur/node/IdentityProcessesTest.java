@@ -43,18 +43,32 @@ class IdentityProcessesTest {
 
                 assertThat(copy.process(0).waitFor()).isEqualTo(3);
                 assertThat(Files.readString(copies.resolve("a.log"))).contains("copy", "--replace");
+
+                // Nor does it take the place of the original while that restarts.
+                cluster.kill(0);
+                copy.start(0);
+                assertThat(copy.process(0).waitFor()).isEqualTo(3);
+                cluster.start(0);
+                cluster.awaitReady(0);
             }
 
             cluster.kill(2);
             try (LocalCluster stranger = alone(folder.resolve("stranger"), cluster.port(2))) {
                 stranger.start(0);
                 stranger.awaitReady(0);
-                Await.until("a member has met the stranger", () -> hasCountedAStranger(cluster));
+                Await.until(
+                        "a member has met the stranger",
+                        () -> COUNTED.matcher(page(cluster, "/metrics")).find());
 
                 for (int call = 0; call < 20; call++) {
                     assertThat(cache.get("key")).contains("value");
                 }
                 assertThat(cluster.isReady(0)).isTrue();
+
+                cluster.kill(1);
+                Await.until(
+                        "the last member is not ready",
+                        () -> page(cluster, "/health/ready").contains("of the 3 owners"));
             }
         }
     }
@@ -71,10 +85,10 @@ class IdentityProcessesTest {
         return one;
     }
 
-    private static boolean hasCountedAStranger(LocalCluster cluster) {
+    /** Returns what the first node answers; nothing when it does not. */
+    private static String page(LocalCluster cluster, String path) {
         try {
-            return COUNTED.matcher(Objects.requireNonNullElse(cluster.text(0, "/metrics"), ""))
-                    .find();
+            return Objects.requireNonNullElse(cluster.text(0, path), "");
         } catch (IOException | InterruptedException e) {
             throw new AssertionError(e);
         }

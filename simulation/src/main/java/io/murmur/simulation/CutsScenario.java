@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * One run in which one node is cut off from the others again and again, both ways or one way, for moments or for as long as it takes to be
@@ -38,6 +39,10 @@ public final class CutsScenario {
 
     /** A node tries to connect twice a second. */
     private static final int LONGEST_TO_CONNECT_MILLIS = 600;
+
+    private static final List<Key> KEYS = IntStream.range(0, 40)
+            .mapToObj(number -> Key.of(ClusterScenario.CACHE.name(), "key-" + number))
+            .toList();
 
     private final long seed;
     private final World world;
@@ -76,12 +81,17 @@ public final class CutsScenario {
                 null);
     }
 
-    /** Runs a seed once. */
-    public static Outcome run(long seed, ChangeScenario.ClusterFactory factory, Transcript transcript) {
-        return new CutsScenario(seed, factory, transcript).run();
+    /**
+     * Runs a seed once.
+     *
+     * @param isFollowed whether a {@link Follower} must be told of all changes as well
+     */
+    public static Outcome run(
+            long seed, boolean isFollowed, ChangeScenario.ClusterFactory factory, Transcript transcript) {
+        return new CutsScenario(seed, factory, transcript).run(isFollowed);
     }
 
-    private Outcome run() {
+    private Outcome run(boolean isFollowed) {
         int cuts = random.nextInt(2, 7);
         String scenario = members.size() + " nodes, one of which is cut off " + cuts + " times";
         world.note("world", "seed " + seed + ": " + scenario);
@@ -91,12 +101,14 @@ public final class CutsScenario {
             world.run(TO_KNOW_ONE_ANOTHER);
             List<NodeId> nodes = List.copyOf(members.keySet());
             NodeId node = nodes.get(random.nextInt(nodes.size()));
+            List<Follower> followers = isFollowed ? Follower.startAll(world, () -> nodes, false, KEYS) : List.of();
             for (int i = 0; i < cuts; i++) {
                 cutOff(node);
                 world.run(TO_SERVE_AGAIN);
                 nodes.forEach(this::requireService);
                 world.run(Duration.ofMillis(random.nextInt(LONGEST_QUIET_MILLIS)));
             }
+            followers.forEach(follower -> follower.end().forEach(world::violation));
         } else {
             world.violation(new Violation("a cluster is founded", "no ring after " + FOUNDING));
         }
@@ -134,7 +146,7 @@ public final class CutsScenario {
     }
 
     private void requireService(NodeId node) {
-        Key key = Key.of(ClusterScenario.CACHE.name(), "key-" + random.nextInt(40));
+        Key key = KEYS.get(random.nextInt(KEYS.size()));
         byte[] value = "value".getBytes(StandardCharsets.UTF_8);
         long deadline = client.clock().monotonicNanos() + ClusterScenario.CLIENT_PATIENCE.toNanos();
         long epoch = world.ringEpoch();

@@ -59,26 +59,39 @@ final class Follower {
     private boolean isComparing;
     private boolean isOver;
 
-    private Follower(Load.Place place, NodeId id, String cache, List<Key> keys) {
-        this.world = place.world();
+    private Follower(
+            World world,
+            Supplier<List<NodeId>> nodes,
+            boolean areValuesEvicted,
+            NodeId id,
+            String cache,
+            List<Key> keys) {
+        this.world = world;
         this.random = world.stream();
         this.environment = world.addClient(id, "follower of " + cache, this::receive);
         this.cache = cache;
         this.keys = keys.stream().filter(key -> key.cache().equals(cache)).toList();
-        this.nodes = place.coordinators();
-        this.areValuesEvicted = place.settings().areValuesEvicted();
+        this.nodes = nodes;
+        this.areValuesEvicted = areValuesEvicted;
         this.position = ChangePosition.START;
     }
 
     /** Starts one for each cache, in a run that has followers. */
     static List<Follower> startAll(Load.Place place, List<Key> keys) {
+        return place.settings().areChangesFollowed()
+                ? startAll(place.world(), place.coordinators(), place.settings().areValuesEvicted(), keys)
+                : List.of();
+    }
+
+    /** Starts one for each cache. */
+    static List<Follower> startAll(
+            World world, Supplier<List<NodeId>> nodes, boolean areValuesEvicted, List<Key> keys) {
         List<Follower> all = new ArrayList<>();
-        if (place.settings().areChangesFollowed()) {
-            for (String cache : new TreeSet<>(ClusterScenario.CACHES.keySet())) {
-                Follower follower = new Follower(place, Topology.idOf("=", all.size() + 1), cache, keys);
-                follower.environment.timers().after(PAUSE, follower::ask);
-                all.add(follower);
-            }
+        for (String cache : new TreeSet<>(ClusterScenario.CACHES.keySet())) {
+            NodeId id = Topology.idOf("=", all.size() + 1);
+            Follower follower = new Follower(world, nodes, areValuesEvicted, id, cache, keys);
+            follower.environment.timers().after(PAUSE, follower::ask);
+            all.add(follower);
         }
         return all;
     }

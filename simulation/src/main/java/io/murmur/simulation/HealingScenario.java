@@ -11,6 +11,7 @@ import io.murmur.simulation.Operation.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,10 @@ public final class HealingScenario {
 
     /** All calls have ended by then, and what they left behind is on disk. */
     private static final Duration AFTERMATH = Duration.ofSeconds(4);
+
+    private static final List<Key> KEYS = IntStream.range(0, 40)
+            .mapToObj(number -> Key.of(ClusterScenario.CACHE.name(), "key-" + number))
+            .toList();
 
     private final long seed;
     private final World world;
@@ -45,12 +50,16 @@ public final class HealingScenario {
         world.publish(topology.ring());
     }
 
-    /** Runs a seed once. */
-    public static Outcome run(long seed, ProcessFactory factory, Transcript transcript) {
-        return new HealingScenario(seed, factory, transcript).run();
+    /**
+     * Runs a seed once.
+     *
+     * @param isFollowed whether a {@link Follower} must be told of all changes; its reads bring owners up to date too
+     */
+    public static Outcome run(long seed, boolean isFollowed, ProcessFactory factory, Transcript transcript) {
+        return new HealingScenario(seed, factory, transcript).run(isFollowed);
     }
 
-    private Outcome run() {
+    private Outcome run(boolean isFollowed) {
         List<NodeId> nodes = topology.ids();
         NodeId absentee = nodes.get(random.nextInt(nodes.size()));
         List<NodeId> others =
@@ -59,6 +68,7 @@ public final class HealingScenario {
         world.note("world", "seed " + seed + ": " + scenario);
         world.startAll();
         world.run(Duration.ofSeconds(1));
+        List<Follower> followers = isFollowed ? Follower.startAll(world, () -> nodes, false, KEYS) : List.of();
         write(nodes, "before");
         if (random.nextBoolean()) {
             world.kill(absentee);
@@ -78,6 +88,7 @@ public final class HealingScenario {
         world.run(Duration.ofSeconds(20));
         world.heal();
         new Equality(world, topology::ring).await(TO_EQUALITY);
+        followers.forEach(follower -> follower.end().forEach(world::violation));
         return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
@@ -114,7 +125,7 @@ public final class HealingScenario {
                 return null;
             }
             NodeId coordinator = coordinators.get(random.nextInt(coordinators.size()));
-            Key key = Key.of(ClusterScenario.CACHE.name(), "key-" + random.nextInt(40));
+            Key key = KEYS.get(random.nextInt(KEYS.size()));
             return SimulatedCall.of(
                     coordinator,
                     random.nextInt(4) == 0 ? Level.ONE : Level.QUORUM,

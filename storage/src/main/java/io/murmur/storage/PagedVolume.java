@@ -15,7 +15,7 @@ import org.mapdb.volume.Volume;
 
 /**
  * New file that MapDB fills, through a few pages in memory. MapDB's own volume on a channel makes a system call for each number that it reads or
- * writes, some twenty for a leaf of a tree (docs/decisions/0003). What fails throws {@link DBException.VolumeIOError}. For one thread at a time.
+ * writes (docs/decisions/0003). What fails throws {@link DBException.VolumeIOError}. For one thread at a time.
  */
 final class PagedVolume extends Volume {
     static final int PAGE_BYTES = 32 << 10;

@@ -118,7 +118,7 @@ public final class CallersCommand implements Callable<Integer> {
             for (String name : names) {
                 loads.add(load(name, caller(name, nodes), nodes));
             }
-            Probe probe = new Probe(nodes.names(), nodes::act);
+            Probe probe = new Probe(nodes.names(), nodes::act, faults.data());
             try {
                 nodes.play(
                         () -> sum(loads, Load::calls),
@@ -214,7 +214,8 @@ public final class CallersCommand implements Callable<Integer> {
                 "calls",
                 "failed",
                 "longest call, ms",
-                "longest time without a write of one key, ms");
+                "longest time without a write of one key, ms",
+                "the same without standstills of the disk");
         List<String> acts = faults.acts();
         boolean held = true;
         for (String each : acts) {
@@ -227,7 +228,8 @@ public final class CallersCommand implements Callable<Integer> {
                         text("%,d", tally.calls()),
                         text("%,d", tally.failed()),
                         text("%,d", TimeUnit.NANOSECONDS.toMillis(tally.longestNanos())),
-                        text("%,d (until %.1f s after it began)", gap.millis(), gap.endedAfterMillis() / 1000.0));
+                        text("%,d (until %.1f s after it began)", gap.millis(), gap.endedAfterMillis() / 1000.0),
+                        text("%,d", probe.longestBesideTheDisk(each).millis()));
                 page.fact(facts(each, load, tally, gap));
             }
             held &= each.equals(FaultyNodes.WARM_UP) || probe.longest(each).millis() <= MAX_MILLIS_WITHOUT_WRITE;

@@ -80,6 +80,10 @@ public final class FaultOptions {
         return new FaultyNodes(this, data, flags, out);
     }
 
+    Path data() {
+        return data;
+    }
+
     List<Fault> faults() {
         return faults;
     }

@@ -3,6 +3,7 @@ package io.murmur.benchmarks.callers;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +24,10 @@ final class Probe {
     private final MurmurClient client;
     private final Supplier<Act> act;
     private final Map<String, Gap> longest = new ConcurrentHashMap<>();
+    private final Map<String, Gap> longestBesideTheDisk = new ConcurrentHashMap<>();
+    private final DiskWatch disk;
     private final long[] last = new long[KEYS];
+    private final long[] diskStoodStill = new long[KEYS];
     private final AtomicInteger onTheWay = new AtomicInteger();
     private final Thread thread = new Thread(this::run, "probe");
     private volatile boolean stopped;
@@ -50,8 +54,10 @@ final class Probe {
      * Begins to write.
      *
      * @param act says what is going on now
+     * @param data a folder on the nodes' disk
      */
-    Probe(List<String> nodes, Supplier<Act> act) {
+    Probe(List<String> nodes, Supplier<Act> act, Path data) {
+        disk = new DiskWatch(data);
         MurmurClient.Builder builder = MurmurClient.builder();
         nodes.forEach(builder::seed);
         client = builder.build();
@@ -82,16 +88,25 @@ final class Probe {
 
     private synchronized void written(int key, long now) {
         Act current = act.get();
+        long stoodStill = disk.stoodStillNanos(now);
         if (last[key] != 0) {
             Gap gap = new Gap(millis(now - last[key]), millis(now - current.sinceNanos()));
             longest.merge(current.title(), gap, Gap::longer);
+            long ownMillis = gap.millis - millis(stoodStill - diskStoodStill[key]);
+            longestBesideTheDisk.merge(current.title(), new Gap(ownMillis, gap.endedAfterMillis), Gap::longer);
         }
+        diskStoodStill[key] = stoodStill;
         last[key] = now;
     }
 
     /** Returns the longest time in which one key took no write, which ended during an act. */
     Gap longest(String act) {
         return longest.getOrDefault(act, Gap.NONE);
+    }
+
+    /** The same, where times in which the disk stood still do not count. */
+    Gap longestBesideTheDisk(String act) {
+        return longestBesideTheDisk.getOrDefault(act, Gap.NONE);
     }
 
     private static long millis(long nanos) {
@@ -101,6 +116,7 @@ final class Probe {
     void stop() throws InterruptedException {
         stopped = true;
         thread.join();
+        disk.stop();
         client.close();
     }
 }

@@ -6,7 +6,7 @@
  *       called; {@link io.murmur.benchmarks.callers.Fault}: what happens to them, in {@link io.murmur.benchmarks.callers.Networks}.
  *   <li>{@link io.murmur.benchmarks.callers.Caller}: a client with its default settings; {@link io.murmur.benchmarks.callers.Worker}: who
  *       calls by it, and knows what the answers should be; {@link io.murmur.benchmarks.callers.Tally}: what became of the calls.
- *   <li>{@link io.murmur.benchmarks.callers.Probe}: how long a key takes no write.
+ *   <li>{@link io.murmur.benchmarks.callers.Probe}, {@link io.murmur.benchmarks.callers.DiskWatch}: how long a key takes no write.
  * </ul>
  */
 @NullMarked

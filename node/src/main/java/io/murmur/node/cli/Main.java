@@ -93,7 +93,7 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    /** Keeps Netty from taking stack traces for one buffer in 128, unless the user asks for them; tests do. To be called before Netty is used. */
+    /** Keeps Netty from taking stack traces for one buffer in 128, unless the user asks for them. To be called before Netty is used. */
     static void lookForNoLeaks() {
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }

@@ -13,6 +13,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class CommandCall {
 
+    /** The error of a command that {@link #isGivenUp}. */
+    public static final String GIVEN_UP =
+            "TIMEOUT the client has left while this node stood still; a part of the command may have been done";
+
     private static final Logger LOG = LoggerFactory.getLogger(CommandCall.class);
 
     /** Some milliseconds, if it is about 10,000 short elements. */
@@ -120,14 +124,19 @@ public final class CommandCall {
     /**
      * The same for a step that is about to write.
      *
-     * @throws CommandRefusal when its client has given up: the step would bury what that has written since
+     * @throws CommandRefusal when it {@link #isGivenUp}: the step would bury what its client has written since
      */
     long nanosOfWrite() {
         long now = nanos();
         if (session.line().hasGivenUp(now)) {
-            throw new CommandRefusal("TIMEOUT this node has stood still, and the client has left meanwhile");
+            throw new CommandRefusal(GIVEN_UP);
         }
         return now;
+    }
+
+    /** Whether its client has left while this node stood still. */
+    public boolean isGivenUp() {
+        return session.line().hasGivenUp(nanos());
     }
 
     /** A part of it, done at the same levels; that a part has changed something is known of the whole. */

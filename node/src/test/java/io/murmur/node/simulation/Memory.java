@@ -100,7 +100,11 @@ enum Memory {
     }
 
     Seeds.Scenario healing(PlantedBug bug) {
-        return (seed, transcript) -> HealingScenario.run(seed, MurmurProcess.with(bug, this), transcript);
+        return healing(bug, false);
+    }
+
+    Seeds.Scenario healing(PlantedBug bug, boolean isFollowed) {
+        return (seed, transcript) -> HealingScenario.run(seed, isFollowed, MurmurProcess.with(bug, this), transcript);
     }
 
     static Seeds.Scenario cluster(PlantedBug bug) {
@@ -169,7 +173,12 @@ enum Memory {
     }
 
     static Seeds.Scenario cuts(PlantedBug bug) {
-        return (seed, transcript) -> CutsScenario.run(seed, MurmurProcess.changing(bug, of(seed)), transcript);
+        return cuts(bug, false);
+    }
+
+    static Seeds.Scenario cuts(PlantedBug bug, boolean isFollowed) {
+        return (seed, transcript) ->
+                CutsScenario.run(seed, isFollowed, MurmurProcess.changing(bug, of(seed)), transcript);
     }
 
     static Seeds.Scenario changes(PlantedBug bug) {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "With --identity there are two clusters of one name, and a copy of a node's data folder.",
             "With --bounded caches have a budget of few values, and evict the others; also together with --atomic.",
             "With --kept clients keep what they have read until they are told that it has changed.",
-            "With --followed clients follow all changes, and must miss none; also together with --atomic and --bounded.",
+            "With --followed clients follow all changes, and must miss none; also with --atomic, --bounded, --cuts and --healing.",
             "With --changes the ring changes as well: nodes join, leave, move, are lost, removed and replaced.",
             ""
         })
@@ -94,6 +94,12 @@ final class SimulationCommand implements Callable<Integer> {
         if (identity) {
             return new Seeds(command, PlantedBug.Scenario.IDENTITY.with(bug), System.out);
         }
+        if (healing != null) {
+            return new Seeds(command, healing.healing(bug, followed), System.out);
+        }
+        if (cuts) {
+            return new Seeds(command, Memory.cuts(bug, followed), System.out);
+        }
         if (followed) {
             return new Seeds(command, Memory.followed(bug, atomic, bounded), System.out);
         }
@@ -104,12 +110,6 @@ final class SimulationCommand implements Callable<Integer> {
             return new Seeds(command, Memory.kept(bug), System.out);
         }
 
-        if (healing != null) {
-            return new Seeds(command, healing.healing(bug), System.out);
-        }
-        if (cuts) {
-            return new Seeds(command, Memory.cuts(bug), System.out);
-        }
         if (!atomic && !changes) {
             return new Seeds(command, bug.scenario.with(bug), System.out);
         }

@@ -8,6 +8,7 @@ import io.murmur.simulation.Transcript;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,10 @@ class SimulationTest {
                 "--followed --atomic", Memory.followed(PlantedBug.NONE, true, false), 1, SEEDS_OF_FOLLOWERS / 2);
         assertNoneFails(
                 "--followed --bounded", Memory.followed(PlantedBug.NONE, false, true), 1, SEEDS_OF_FOLLOWERS / 2);
+        assertNoneFails("--followed --cuts", Memory.cuts(PlantedBug.NONE, true), 1, SEEDS_OF_FOLLOWERS / 2);
+        for (Memory by : List.of(Memory.HINTS_ALONE, Memory.ROUNDS_ALONE)) {
+            assertNoneFails("--followed --healing " + by, by.healing(PlantedBug.NONE, true), 1, SEEDS_OF_FOLLOWERS / 2);
+        }
     }
 
     /** {@code ./murmur simulate --atomic 5000} for more. */

@@ -225,6 +225,10 @@ public final class TransactionCommands implements CommandGroup {
                 call.answer(new Reply.Items(Arrays.asList(replies)));
                 return;
             }
+            if (call.isGivenUp()) {
+                call.refuse(CommandCall.GIVEN_UP);
+                return;
+            }
             Part part = parts.get(next++);
             if (part.slot == NO_SLOT) {
                 int place = part.places.get(0);
@@ -242,7 +246,7 @@ public final class TransactionCommands implements CommandGroup {
                     next();
                 }
             });
-            keyspace.together(ofPart, part.keys, staged -> replies(part, staged), told -> {
+            ofPart.goOn(() -> keyspace.together(ofPart, part.keys, staged -> replies(part, staged), told -> {
                 if (told.isEmpty()) {
                     call.answer(Reply.NIL_ITEMS);
                     return;
@@ -251,7 +255,7 @@ public final class TransactionCommands implements CommandGroup {
                     replies[part.places.get(i)] = told.get().get(i);
                 }
                 next();
-            });
+            }));
         }
 
         /** Returns nothing when a watched key has changed. */

@@ -25,6 +25,7 @@ import io.netty.channel.DefaultEventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class CommandLine {
     static final int MAX_BYTES = 1 << 20;
 
     final HeldKeyspace keyspace;
+    BooleanSupplier hasGivenUp = () -> false;
     private final Commands commands;
     private final ClientSession session;
 
@@ -59,6 +61,11 @@ final class CommandLine {
         groups.addAll(DataCommands.of(keys, MAX_BYTES, new Waiters(), new Random(3)));
         commands = new Commands(groups);
         session = new ClientSession(1, new DefaultEventLoop(), cache, new NoLine() {
+            @Override
+            public boolean hasGivenUp(long nowNanos) {
+                return hasGivenUp.getAsBoolean();
+            }
+
             @Override
             public ResolvedCommand resolve(CommandRequest request, CacheSettings ofKeys) {
                 return new ResolvedCommand(commands.of(request), request, Levels.OF_CACHE, ofKeys, new int[0]);

@@ -1,5 +1,8 @@
 package io.murmur.node.redis.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class TransactionCommandsTest {
@@ -30,6 +33,17 @@ final class TransactionCommandsTest {
                 > EXEC
                 (error) ERR EXEC without MULTI
                 """);
+    }
+
+    @Test
+    void partsThatHaveNotBegunAreNotDoneForAClientThatHasGivenUp() {
+        CommandLine line = new CommandLine();
+        CommandLine other = new CommandLine(line.keyspace);
+        line.hasGivenUp = () -> other.say("EXISTS a").equals("1");
+        List.of("MULTI", "SET a 1", "SET b 1", "SET c 1").forEach(line::say);
+
+        assertThat(line.say("EXEC")).contains("TIMEOUT", "a part");
+        assertThat(other.say("EXISTS a b c")).isEqualTo("1");
     }
 
     @Test
