@@ -43,12 +43,6 @@ final class SampleCells {
                 .iterator();
     }
 
-    long weightBytes() {
-        return sorted.stream()
-                .mapToLong(sample -> sample.cell().weightBytes() + sample.key().bytes().length)
-                .sum();
-    }
-
     int largestCellBytes() {
         return sorted.stream()
                 .mapToInt(sample -> sample.cell().weightBytes())

@@ -149,9 +149,7 @@ final class ClientCalls {
         receiver.call(request, cameNanos, channel.eventLoop(), answer -> {
             inFlight--;
             inFlightBytes -= bytes;
-            if (bytes > 0) {
-                room.answered(bytes, System.nanoTime() - cameNanos);
-            }
+            room.answered(bytes, System.nanoTime() - cameNanos);
             reply(whole.apply(answer));
         });
     }

@@ -109,10 +109,8 @@ final class RequestStream {
     }
 
     /** A request has been answered. */
-    void answered(long longBytes, long beganNanos) {
-        if (longBytes > 0) {
-            room.answered(longBytes, System.nanoTime() - beganNanos);
-        }
+    void answered(long longBytes, long tookNanos) {
+        room.answered(longBytes, tookNanos);
     }
 
     /** Releases the bytes that have been read, or all. */

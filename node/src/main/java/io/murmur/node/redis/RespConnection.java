@@ -375,7 +375,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         Reply reply = resolver.told(command, answer);
         command.reply = reply;
         pipeline.ended(command);
-        requests.answered(command.roomBytes, command.beganNanos);
+        requests.answered(command.roomBytes, System.nanoTime() - command.beganNanos);
         if (isClosed) {
             return;
         }
