@@ -40,6 +40,7 @@ import picocli.CommandLine.Spec;
         })
 final class CostCommand implements Callable<Integer> {
     private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
+    private static final Duration WARMUP_TURN = Duration.ofSeconds(2);
     private static final int PIPELINED = 16;
     private static final int FORMER_OFFSET = 100;
     private static final int PEER_OFFSET = 4000;
@@ -65,6 +66,13 @@ final class CostCommand implements Callable<Integer> {
             defaultValue = "1000000",
             description = "new keys in each turn of the bulk load; 0 leaves it out (default: ${DEFAULT-VALUE})")
     private int bulk;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "SECONDS",
+            defaultValue = "40",
+            description = "of all loads for each build, after its first 10 s (default: ${DEFAULT-VALUE})")
+    private int warmupSeconds;
 
     @Option(names = "--seconds", defaultValue = "2", description = "of a turn, about (default: ${DEFAULT-VALUE})")
     private double seconds;
@@ -136,8 +144,8 @@ final class CostCommand implements Callable<Integer> {
         if (turns < 1 || keys < 1 || valueBytes < 1 || clients.stream().anyMatch(count -> count < 1)) {
             throw new IOException("--turns, --keys, --value-bytes and --clients must be at least 1");
         }
-        if (!(seconds > 0) || bulk < 0) {
-            throw new IOException("--seconds must be more than 0, and --bulk must not be negative");
+        if (!(seconds > 0) || bulk < 0 || warmupSeconds < 0) {
+            throw new IOException("--seconds must be more than 0, and --bulk and --warmup must not be negative");
         }
         if (former != null && !Files.isExecutable(former.resolve("murmur"))) {
             throw new IOException("there is no launcher 'murmur' in " + former + "; give --former a built checkout");
@@ -153,9 +161,13 @@ final class CostCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         cold.put(nodes, loads.during(FIRST_SECONDS, nodes, "set", 1));
         loads.fill(nodes);
-        for (String command : List.of("get", "set")) {
-            loads.during(FIRST_SECONDS.dividedBy(4), nodes, command, PIPELINED);
-            loads.during(FIRST_SECONDS.dividedBy(4), nodes, command, 1);
+        // In rounds: each load makes the JVMs throw away some of what they have compiled for the others.
+        long endNanos = System.nanoTime() + Duration.ofSeconds(warmupSeconds).toNanos();
+        while (System.nanoTime() - endNanos < 0) {
+            for (String command : List.of("get", "set")) {
+                loads.during(WARMUP_TURN, nodes, command, PIPELINED);
+                loads.during(WARMUP_TURN, nodes, command, 1);
+            }
         }
     }
 

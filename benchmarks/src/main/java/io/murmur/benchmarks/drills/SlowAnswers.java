@@ -23,6 +23,7 @@ final class SlowAnswers {
     private static final int CONNECTIONS = 200;
     private static final int TURNS = 9;
     private static final int BATCH = 2_000;
+    private static final int CLEARS_TO_COMPILE = 500;
 
     private SlowAnswers() {}
 
@@ -47,6 +48,9 @@ final class SlowAnswers {
                     Drill.millisOf(redis::flushAll),
                     Drill.PATIENCE_MILLIS);
             drill.atMost("keys afterwards", redis.dbSize(), 0);
+            IntStream.range(0, CLEARS_TO_COMPILE).forEach(ignored -> redis.flushAll());
+            drill.note(
+                    "median FLUSHALL after " + CLEARS_TO_COMPILE + " of them, ms", turns(redis::flushAll)[TURNS / 2]);
             drill.note("bytes of CLUSTER NODES", redis.clusterNodes().length());
         }
     }
