@@ -24,6 +24,7 @@ import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.RingChange;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
+import io.murmur.quorum.BudgetShares;
 import io.murmur.quorum.CasOutcome;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeJournals;
@@ -105,8 +106,9 @@ public final class Engine implements Receiver {
                 settings.membership().caches(),
                 () -> tracker(environment, true));
         this.census = new KeyCensus(settings.self().id(), environment.clock(), shards, this::ring);
+        BudgetShares shares = new BudgetShares();
         for (int index = 0; index < environment.shards().size(); index++) {
-            shards.add(ShardAssembly.shard(index, settings, environment, interception, rings, store));
+            shards.add(ShardAssembly.shard(index, settings, environment, interception, rings, shares, store));
         }
         this.membership = environment.control().ring() == null ? membership(environment, interception) : null;
         Ring kept = membership == null ? null : membership.ring();

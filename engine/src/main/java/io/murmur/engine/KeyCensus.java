@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyCensus {
 
-    /** Entries that a shard looks at, and then to the end of the slot: about 2 % off. */
-    private static final int ENOUGH = 2048;
+    /** Some thousand entries are about 2 % off. Somebody waits for the answer, so slots that hash tags have crowded are not counted to their end. */
+    private static final ShardSample.Extent EXTENT = new ShardSample.Extent(0, 2048, 1 << 16);
 
     /** So long an answer is given again. */
     private static final long KEPT_NANOS = 1_000_000_000;
@@ -82,8 +82,7 @@ final class KeyCensus {
                         partition -> partition % shards.size() == shard.index()
                                 && ring.isOwner(self, partition, ring.replicas()),
                         name -> true,
-                        0,
-                        ENOUGH,
+                        EXTENT,
                         found -> counts.complete(found == null ? Map.of() : count(found))));
         return counts;
     }

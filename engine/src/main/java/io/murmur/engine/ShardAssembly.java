@@ -10,6 +10,7 @@ import io.murmur.kernel.PeerCalls;
 import io.murmur.kernel.RingSource;
 import io.murmur.kernel.Storage;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.BudgetShares;
 import io.murmur.quorum.QuorumEnvironment;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.storage.ReplicaStore;
@@ -25,6 +26,7 @@ final class ShardAssembly {
             EngineEnvironment environment,
             Interception interception,
             RingSource rings,
+            BudgetShares shares,
             ReplicaStore store) {
         OfShard world = environment.shards().get(index);
         NodeId self = settings.self().id();
@@ -58,6 +60,7 @@ final class ShardAssembly {
                         interception.rings(rings),
                         interception.hints(settings.keepsHints() ? hints : Hints.NONE)),
                 settings.quorum().apply(index),
+                shares,
                 store.greatestTimestamp(),
                 store.greatestPromise());
         SyncShard sync = new SyncShard(

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Uses of a shard's values, as far as its memory knows them: how often each was read or written since it came there, up to 3. All on the shard's thread; nothing
+ * Uses of a shard's values, as far as its memory knows them: how often each was read or written since it came there, up to {@link #MAX_USES}. All on the shard's thread; nothing
  * blocks.
  */
 public interface Uses {
 
-    /** More uses of a value are not counted. */
-    int MAX_USES = 3;
+    /** More uses of a value are not counted. The paper of S3-FIFO counts 3; 7 have more hits on most of our traces. */
+    int MAX_USES = 7;
 
     /** Of a storage that counts none. */
     Uses NONE = new Uses() {

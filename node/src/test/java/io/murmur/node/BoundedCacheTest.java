@@ -94,6 +94,29 @@ class BoundedCacheTest {
     }
 
     @Test
+    void keysOfOneHashTagHaveTheBudgetOfAllShards() throws Exception {
+        try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("shards", "4"))) {
+            cluster.start("a");
+            cluster.awaitConnected();
+            try (MurmurClient client = cluster.client()) {
+                BlockingCache<String, String> cache = TestCluster.strings(client);
+                cache.clear();
+                IntStream.range(0, 90).forEach(key -> cache.put("{tag}" + key, "value"));
+                client.changeCache(
+                                "default",
+                                CacheOptions.DEFAULT.withMaxEntries(100).withoutEviction())
+                        .join();
+                Await.until("they are counted", () -> use(cluster, "a").entries() == 90);
+
+                assertThat(IntStream.range(90, 100).mapToObj(key -> refusal(cache, "{tag}" + key)))
+                        .containsOnly("");
+
+                Await.until("it is full", () -> !refusal(cache, "{tag}more").isEmpty());
+            }
+        }
+    }
+
+    @Test
     void redisClientsChooseThatOnlyValuesWithATimeToLiveGoAndHearWhenTheOthersFillTheCache() throws Exception {
         try (TestCluster cluster = started(CacheOptions.DEFAULT.withMaxEntries(100));
                 MurmurClient client = cluster.client();

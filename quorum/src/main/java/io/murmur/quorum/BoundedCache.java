@@ -144,7 +144,7 @@ final class BoundedCache {
     /**
      * Use of the node's budget.
      *
-     * @param share of every budget that is this shard's
+     * @param share of the cache's own budget that is this shard's
      * @param fixed share of the room that values take which may not be evicted
      * @param restBytes of the room that they leave
      * @param evictable share of that rest which the other values take
@@ -157,9 +157,18 @@ final class BoundedCache {
         return Math.max(ofOwnBudget(entries, bytes, node), keepsAll ? node.fixed : node.evictable);
     }
 
-    private double ofOwnBudget(double someEntries, double someBytes, NodeUse node) {
+    /** Returns the share of the cache's own budget, which is that of all shards together, that this one uses. */
+    double usedOfWholeBudget() {
+        return ofWholeBudget(entries, bytes);
+    }
+
+    private double ofWholeBudget(double someEntries, double someBytes) {
         CacheBudget budget = settings.budget();
-        return Math.max(someEntries / budget.maxEntries(), someBytes / budget.maxBytes()) / node.share;
+        return Math.max(someEntries / budget.maxEntries(), someBytes / budget.maxBytes());
+    }
+
+    private double ofOwnBudget(double someEntries, double someBytes, NodeUse node) {
+        return ofWholeBudget(someEntries, someBytes) / node.share;
     }
 
     /** Returns whether writes are to be refused: what may not be evicted fills the budget, or more comes than can go one by one. */

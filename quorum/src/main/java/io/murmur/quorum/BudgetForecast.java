@@ -14,7 +14,10 @@ final class BudgetForecast {
     /** So many keys the small cache of the whole budget has at least, if the budget has as many: fewer say little. */
     private static final int ENOUGH = 1000;
 
-    private final int oneOf;
+    /** By so much the number of entries may change before other keys are chosen: these begin without a past. */
+    private static final int LEEWAY = 4;
+
+    private int oneOf = 1;
     private final RecentKeys half = new RecentKeys();
     private final RecentKeys twice = new RecentKeys();
     private long reads;
@@ -30,9 +33,17 @@ final class BudgetForecast {
             super(16, 0.75f, true);
         }
 
-        void read(long hash) {
-            if (put(hash, true) != null) {
+        /** A value that the real cache has found would have been loaded by who misses it here. */
+        void read(long hash, boolean isFound) {
+            if ((isFound ? put(hash, true) : get(hash)) != null) {
                 hits++;
+            }
+        }
+
+        void resize(double keys) {
+            capacity = keys;
+            while (size() > capacity) {
+                pollFirstEntry();
             }
         }
 
@@ -44,24 +55,35 @@ final class BudgetForecast {
 
     /** @param entries that the budget has room for */
     BudgetForecast(double entries) {
-        this.oneOf = Integer.highestOneBit((int) Math.clamp(entries / ENOUGH, 1, 1 << 20));
         resize(entries);
     }
 
     /** Goes by another number of entries that the budget has room for. */
     void resize(double entries) {
-        half.capacity = entries / oneOf / 2;
-        twice.capacity = entries / oneOf * 2;
+        int fitting = Integer.highestOneBit((int) Math.clamp(entries / ENOUGH, 1, 1 << 20));
+        if (twice.isEmpty() || fitting >= LEEWAY * oneOf || LEEWAY * fitting <= oneOf) {
+            oneOf = fitting;
+            half.keySet().removeIf(hash -> !isChosen(hash));
+            twice.keySet().removeIf(hash -> !isChosen(hash));
+        }
+        half.resize(entries / oneOf / 2);
+        twice.resize(entries / oneOf * 2);
     }
 
-    /** Takes note that a key was read. */
-    void read(Key key) {
+    /** Takes note that a key was read, and whether the real cache had a value. */
+    void read(Key key, boolean isFound) {
         long hash = hash(key);
         if (isChosen(hash)) {
             reads++;
-            half.read(hash);
-            twice.read(hash);
+            half.read(hash, isFound);
+            twice.read(hash, isFound);
         }
+    }
+
+    /** Takes note that a key's value was deleted or has expired: no budget would have kept it. */
+    void gone(Key key) {
+        half.remove(hash(key));
+        twice.remove(hash(key));
     }
 
     /** Takes note that a key was written: whoever reads it next finds it. */

@@ -209,10 +209,10 @@ final class Coordinator {
         if (GroupLock.of(visible) != null) {
             return false;
         }
-        counters.read(key, visible != null);
         if (visible == null) {
             counters.missed(key, cell);
         }
+        counters.read(key, visible != null);
         SharedUses.share(this, key, visible, placement, 1 << placement.self);
         caller.answer(new ClientReply.Value(visible, cell == null ? null : cell.version(), 1), null);
         return true;

@@ -5,12 +5,13 @@ import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Schedule of a shard's evictions: looks every second, by a {@link ShardSample}, how much the shard holds of each {@link BoundedCache}, and has it evict what is too much. A shard has the
- * part of the node's budget that it has of its partitions. On the shard's thread.
+ * Schedule of a shard's evictions: looks every second, by a {@link ShardSample}, how much the shard holds of each {@link BoundedCache}, and has it evict what is too much. Which part
+ * of a budget is this shard's, {@link BudgetShares} says. On the shard's thread.
  */
 final class EvictionSchedule {
 
@@ -33,20 +34,26 @@ final class EvictionSchedule {
     private final Evictions evictions;
     private final CallLimits limits;
     private final QuorumCounters counters;
+    private final BudgetShares shares;
     private final Map<String, BoundedCache> caches = new TreeMap<>();
     private boolean hasBegun;
+
+    /** Where the next look begins, if not anywhere. */
+    private OptionalInt crowdedSlot = OptionalInt.empty();
 
     EvictionSchedule(
             QuorumEnvironment environment,
             QuorumSettings settings,
             Evictions evictions,
             CallLimits limits,
-            QuorumCounters counters) {
+            QuorumCounters counters,
+            BudgetShares shares) {
         this.environment = environment;
         this.settings = settings;
         this.evictions = evictions;
         this.limits = limits;
         this.counters = counters;
+        this.shares = shares;
     }
 
     /** Goes by the budgets that there are now, if any. */
@@ -68,6 +75,8 @@ final class EvictionSchedule {
             }
             return !isBounded;
         });
+        shares.retain(caches.keySet());
+        counters.retain(settings.caches().names(), caches.keySet());
         if (!hasBegun && !caches.isEmpty()) {
             hasBegun = true;
             environment.timers().after(LOOK_EVERY, this::look);
@@ -94,9 +103,10 @@ final class EvictionSchedule {
                 ring,
                 partition -> isOwn(ring, partition),
                 caches::containsKey,
-                environment.random().nextInt(Slots.COUNT),
-                ENOUGH,
+                new ShardSample.Extent(
+                        crowdedSlot.orElseGet(() -> environment.random().nextInt(Slots.COUNT)), ENOUGH, Long.MAX_VALUE),
                 found -> {
+                    crowdedSlot = found == null ? OptionalInt.empty() : found.crowdedSlot();
                     if (found != null) {
                         check(found, startNanos, partitions(ring));
                     }
@@ -123,9 +133,9 @@ final class EvictionSchedule {
      */
     private record Partitions(int here, int ofNode, int ofShard) {
 
-        /** Returns which share of the node's budget is this shard's. */
-        double shareOfBudget() {
-            return here == 0 ? 1 : (double) here / ofNode;
+        /** Returns which part of the node's partitions is this shard's. */
+        double part() {
+            return here == 0 ? 0 : (double) here / ofNode;
         }
 
         /** Returns how many times as many keys are read through this shard as it holds. */
@@ -148,15 +158,17 @@ final class EvictionSchedule {
 
     private void check(ShardSample.Found found, long sampledNanos, Partitions partitions) {
         caches.values().forEach(one -> one.measure(found));
-        // What never goes takes its part of the node's budget first, and leaves the others the rest.
-        double room = settings.caches().maxBytes() * partitions.shareOfBudget();
         double fixed =
                 caches.values().stream().mapToDouble(BoundedCache::fixedBytes).sum();
         double all = caches.values().stream().mapToDouble(BoundedCache::bytes).sum();
+        long maxBytes = settings.caches().maxBytes();
+        double room =
+                maxBytes * shares.claim(BudgetShares.OF_NODE, settings.shard(), partitions.part(), all / maxBytes);
+        // What never goes takes its part of the node's budget first, and leaves the others the rest.
         double rest = Math.max(1, room - fixed);
-        BoundedCache.NodeUse node =
-                new BoundedCache.NodeUse(partitions.shareOfBudget(), fixed / room, rest, (all - fixed) / rest);
         caches.forEach((name, one) -> {
+            double share = shares.claim(name, settings.shard(), partitions.part(), one.usedOfWholeBudget());
+            BoundedCache.NodeUse node = new BoundedCache.NodeUse(share, fixed / room, rest, (all - fixed) / rest);
             if (one.used(node) > 0) {
                 counters.budget(name, one.entries() / one.used(node) * partitions.timesRead());
             }

@@ -166,10 +166,11 @@ final class Evictions {
                                 && Long.compareUnsigned(current.version().timestamp(), upToTimestamp) <= 0
                         ? new ChangeFunction.Step.Put<>(current.value(), current.expiresAtMillis(), true)
                         : new ChangeFunction.Step.Keep<>(false),
-                isDone -> {
+                // The others may have answered first. A read waits for the own write, which forgets all uses.
+                isDone -> environment.storage().read(key, ignored -> {
                     environment.storage().uses().set(new Uses.Used(key, rounds - 1, true));
                     then.accept(isDone);
-                });
+                }));
     }
 
     /** Changes a key, unless its value is known to be gone, and tells whether it was changed. */

@@ -5,6 +5,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.ReservedKey;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ final class QuorumCounters {
         }
         Hits ofCache = hits(key);
         if (ofCache.forecast != null) {
-            ofCache.forecast.read(key);
+            ofCache.forecast.read(key, isFound);
         }
         if (isFound) {
             ofCache.found++;
@@ -75,10 +76,18 @@ final class QuorumCounters {
         }
     }
 
-    /** Counts a miss as an expiry, if the cell that it has met is a value. */
+    /** Takes note of the cell that a miss has met, before the {@link #read} is counted: one that is a value has expired. */
     void missed(Key key, @Nullable Cell met) {
-        if (met instanceof Cell.Live && !Cell.isGhost(met) && !ReservedKey.is(key)) {
-            hits(key).expired++;
+        if (met == null || Cell.isGhost(met) || ReservedKey.is(key)) {
+            return;
+        }
+        Hits ofCache = hits(key);
+        if (met instanceof Cell.Live) {
+            ofCache.expired++;
+        }
+        // The tombstone of nobody is that of a mark which evicts.
+        if (ofCache.forecast != null && !met.version().isOfNobody()) {
+            ofCache.forecast.gone(key);
         }
     }
 
@@ -105,6 +114,17 @@ final class QuorumCounters {
             ofCache.forecast = new BudgetForecast(entries);
         } else {
             ofCache.forecast.resize(entries);
+        }
+    }
+
+    /** Forgets all caches but these, and the forecasts of those that have no budget: a cache that is made anew begins at 0. */
+    void retain(Set<String> caches, Set<String> bounded) {
+        hits.keySet().retainAll(caches);
+        last = new Hits("");
+        for (Hits ofCache : hits.values()) {
+            if (!bounded.contains(ofCache.cache)) {
+                ofCache.forecast = null;
+            }
         }
     }
 

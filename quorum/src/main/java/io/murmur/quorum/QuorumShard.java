@@ -36,13 +36,24 @@ public final class QuorumShard {
     private final ChangeReporter changeReporter;
     private final QuorumCounters counters = new QuorumCounters();
 
+    /** Puts together the only shard of a node. */
+    public QuorumShard(
+            QuorumEnvironment environment, QuorumSettings settings, long greatestTimestamp, long greatestPromise) {
+        this(environment, settings, new BudgetShares(), greatestTimestamp, greatestPromise);
+    }
+
     /**
+     * @param shares the same for all shards of this node
      * @param greatestTimestamp the greatest timestamp this node's storage has ever held or promised: stamps begin above it, wherever
      *     the wall clock stands after a restart
      * @param greatestPromise the greatest timestamp of a ballot that it has ever promised
      */
     public QuorumShard(
-            QuorumEnvironment environment, QuorumSettings settings, long greatestTimestamp, long greatestPromise) {
+            QuorumEnvironment environment,
+            QuorumSettings settings,
+            BudgetShares shares,
+            long greatestTimestamp,
+            long greatestPromise) {
         this.environment = environment;
         HybridClock hybridClock = new HybridClock(environment.self(), environment.clock(), settings.maxClockDrift());
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
@@ -52,7 +63,8 @@ public final class QuorumShard {
         this.coordinator = new Coordinator(environment, settings, hybridClock, replica, counters);
         this.keyLists = new KeyLists(coordinator, environment, settings);
         this.evictions = new Evictions(environment, settings, coordinator, replica);
-        this.evictionSchedule = new EvictionSchedule(environment, settings, evictions, coordinator.limits, counters);
+        this.evictionSchedule =
+                new EvictionSchedule(environment, settings, evictions, coordinator.limits, counters, shares);
         this.changeReporter = new ChangeReporter(environment, settings.shard(), settings.shards());
         this.expiries = new Expiries(environment, settings, coordinator, changeReporter);
     }

@@ -30,7 +30,8 @@
  *   <li>{@link io.murmur.quorum.ChangeReporter}: what an owner tells of changes; {@link io.murmur.quorum.ChangeTracker}: when others may count on that; {@link
  *       io.murmur.quorum.ChangeJournal}: what is kept of it for followers.
  *   <li>{@link io.murmur.quorum.ClearResult}: what became of clearing a cache, which is a write of one mark for each partition.
- *   <li>{@link io.murmur.quorum.EvictionSchedule}: when a {@link io.murmur.quorum.BoundedCache} is past its budget, by a {@link io.murmur.quorum.ShardSample}; {@link
+ *   <li>{@link io.murmur.quorum.EvictionSchedule}: when a {@link io.murmur.quorum.BoundedCache} is past its share of a budget ({@link io.murmur.quorum.BudgetShares}), by a
+ *       {@link io.murmur.quorum.ShardSample} of {@link io.murmur.quorum.CacheSample}s; {@link
  *       io.murmur.quorum.EvictionChoice} (pure): which values go, by {@link io.murmur.quorum.SharedUses}; {@link
  *       io.murmur.quorum.Evictions}: how they go; {@link io.murmur.quorum.CacheUse}: what there is of it; {@link
  *       io.murmur.quorum.BudgetForecast}: what another budget would change.

@@ -3,7 +3,11 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +18,7 @@ class BudgetForecastTest {
         BudgetForecast forecast = new BudgetForecast(budget);
         Random random = new Random(1);
         for (int read = 0; read < reads; read++) {
-            forecast.read(Key.of("cache", "key-" + random.nextInt(keys)));
+            forecast.read(Key.of("cache", "key-" + random.nextInt(keys)), true);
         }
         return forecast.result();
     }
@@ -24,7 +28,7 @@ class BudgetForecastTest {
         BudgetForecast forecast = new BudgetForecast(4);
         for (int round = 0; round < 10; round++) {
             for (int key = 0; key < 6; key++) {
-                forecast.read(Key.of("cache", "key-" + key));
+                forecast.read(Key.of("cache", "key-" + key), true);
             }
         }
 
@@ -39,7 +43,7 @@ class BudgetForecastTest {
             forecast.written(Key.of("cache", "key-" + key));
         }
         for (int key = 9; key >= 0; key--) {
-            forecast.read(Key.of("cache", "key-" + key));
+            forecast.read(Key.of("cache", "key-" + key), true);
         }
 
         assertThat(forecast.result()).isEqualTo(new CacheUse.Forecast(10, 2, 8));
@@ -53,5 +57,49 @@ class BudgetForecastTest {
         assertThat(forecast.reads()).isLessThan(200_000);
         assertThat((double) forecast.hitsOfHalf() / forecast.reads()).isCloseTo(0.125, within(0.02));
         assertThat((double) forecast.hitsOfTwice() / forecast.reads()).isCloseTo(0.5, within(0.05));
+    }
+
+    @Test
+    void whatIsNotThereIsFoundWithNoBudget() {
+        QuorumCounters counters = new QuorumCounters();
+        counters.budget("cache", 4);
+        Version version = new Version(7, Bench.SELF);
+        Map<String, Cell> met = Map.of(
+                "deleted", new Cell.Tombstone(version),
+                "expired", new Cell.Live(version, 1, new byte[1]),
+                "evicted by age", new Cell.Tombstone(ClearMark.evicting(7).version()),
+                "evicted alone", new Cell.Live(version.later(1), Cell.ghostExpiry(version.later(1)), new byte[0]));
+
+        for (int read = 0; read < 10; read++) {
+            counters.read(Key.of("cache", "never written"), false);
+        }
+        met.forEach((name, cell) -> {
+            Key key = Key.of("cache", name);
+            counters.written(key);
+            counters.missed(key, cell);
+            counters.read(key, false);
+        });
+
+        assertThat(counters.hits().values())
+                .extracting(CacheUse::forecast)
+                .containsExactly(new CacheUse.Forecast(14, 2, 2));
+    }
+
+    @Test
+    void itFollowsFewKeysOfABudgetThatHasGrownAndAllOfOneThatHasShrunk() {
+        BudgetForecast forecast = new BudgetForecast(1_000);
+        forecast.written(Key.of("cache", "first"));
+
+        forecast.resize(50_000_000);
+        for (int key = 0; key < 100_000; key++) {
+            forecast.read(Key.of("cache", "key-" + key), true);
+        }
+        long reads = forecast.result().reads();
+        assertThat(reads).isBetween(1L, 20L);
+
+        forecast.resize(4);
+        forecast.written(Key.of("cache", "last"));
+        forecast.read(Key.of("cache", "last"), true);
+        assertThat(forecast.result()).isEqualTo(new CacheUse.Forecast(reads + 1, 1, 1));
     }
 }

@@ -15,6 +15,7 @@ import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
@@ -194,5 +195,44 @@ class EvictionsTest {
         assertThat(evictedWhereAnotherHolds(old -> new Cell.Live(old.version().later(1), Cell.NEVER, new byte[5])))
                 .isInstanceOfSatisfying(
                         Cell.Live.class, kept -> assertThat(kept.value()).hasSize(5));
+    }
+
+    @Test
+    void theRoundsThatAValueHasLeftAreNotedOnceItsOwnCopyIsWritten() {
+        Key used = hold(SELF).get(0);
+        Cell held = bench.storage.held.get(used);
+        bench.storage.used.add(new Uses.Used(used, 3, true));
+        bench.storage.isInMemory = true;
+        bench.adopt(bench.ring);
+        bench.pass(Duration.ofMillis(1_001));
+        bench.storage.isSlow = true;
+
+        bench.answer(SECOND, held);
+        for (NodeId other : List.of(SECOND, THIRD)) {
+            long id = bench.lastTo(other, PeerRequest.Accept.class).id();
+            bench.receive(other, new PeerReply.Accepted(id, 1));
+        }
+        assertThat(bench.storage.used).containsExactly(new Uses.Used(used, 3, true));
+
+        bench.storage.catchUp();
+        assertThat(bench.storage.used).containsExactly(new Uses.Used(used, 2, true));
+    }
+
+    @Test
+    void aCacheThatIsMadeAnewHasNoHitsOfTheFormerOne() {
+        Caches caches = Caches.of(Map.of());
+        Bench other = new Bench(Layouts.ring(3), settings -> QuorumSettings.of(caches, Bench.SHARD));
+        other.storage.isInMemory = true;
+        caches.adopt(other.ring.with(List.of(CacheSettings.named("small")), List.of()));
+        other.call(new ClientRequest.Get(1, 1, other.inFiveSeconds(), Key.of("small", "key"), Level.ONE));
+        other.adopt(other.ring);
+        assertThat(other.shard.cacheUses().values())
+                .extracting(CacheUse::misses)
+                .containsExactly(1L);
+
+        caches.adopt(other.ring);
+        other.adopt(other.ring);
+
+        assertThat(other.shard.cacheUses()).isEmpty();
     }
 }

@@ -14,13 +14,13 @@ import java.util.Objects;
 final class Rows implements RowCacheIndex.Keys {
 
     /** Flag of a row that is in the main queue. */
-    static final int IN_MAIN = 1 << 2;
+    static final int IN_MAIN = 1 << 3;
 
     /** Flag of a row that is {@linkplain Uses.Used#isPromoted promoted}. */
-    static final int PROMOTED = 1 << 3;
+    static final int PROMOTED = 1 << 4;
 
-    private static final int USES_MASK = 3;
-    private static final int ON_HEAP = 1 << 4;
+    private static final int USES_MASK = 7;
+    private static final int ON_HEAP = 1 << 5;
 
     /** Of a row in the index, about. */
     private static final int INDEX_BYTES = 8;

@@ -10,7 +10,7 @@ import java.util.List;
  * Memory outside the heap for the rows of a {@link RowCache}, in queues: rows lie one behind the other in slabs, and a slab is used again when all its rows have left. So
  * a row has no object header and no pointer in a queue, and the garbage collector neither copies it nor keeps a reserve for it. On the shard's thread.
  *
- * <p>A row is known by its address, which is never {@link #NONE}. It is two bytes, for its length and for five flags of its user, and its content.
+ * <p>A row is known by its address, which is never {@link #NONE}. It is two bytes, for its length and for six flags of its user, and its content.
  */
 final class Slabs {
 
@@ -26,13 +26,13 @@ final class Slabs {
     private static final int UNIT_BYTES = 4;
 
     private static final int CACHE_LINE_BYTES = 64;
-    private static final int FLAG_BITS = 5;
+    private static final int FLAG_BITS = 6;
     private static final int FLAG_MASK = (1 << FLAG_BITS) - 1;
     private static final int OFFSET_BITS = 14;
     private static final int SLAB_BYTES = UNIT_BYTES << OFFSET_BITS;
 
     /** Of one row. */
-    static final int MAX_CONTENT_BYTES = SLAB_BYTES / 16 - HEADER_BYTES;
+    static final int MAX_CONTENT_BYTES = (Character.MAX_VALUE >>> FLAG_BITS) * UNIT_BYTES - HEADER_BYTES;
 
     /** By number; the first is empty, so that no address is 0. The position of each is the end of its rows. */
     private final List<ByteBuffer> slabs = new ArrayList<>(List.of(ByteBuffer.allocate(0)));
