@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-jcache</artifactId>
+  <name>${project.artifactId}</name>
   <description>JCache (JSR-107)</description>
 
   <properties>

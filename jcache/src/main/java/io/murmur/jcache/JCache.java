@@ -71,10 +71,11 @@ final class JCache<K, V> implements Cache<K, V> {
         this.expiry =
                 new ExpiryRules(this.configuration.getExpiryPolicyFactory().create());
         this.integration = new Integration<>(this.configuration);
-        this.listeners = new Listeners<>(this, background);
+        this.listeners = new Listeners<>(this, entries, background);
         this.configuration.getCacheEntryListenerConfigurations().forEach(listeners::add);
         this.changes = new EntryChanges<>(entries, expiry, integration, listeners, counters);
-        this.loads = new LeasedLoads<>(client.cache(stored, keys, values), integration, expiry, listeners, counters);
+        this.loads = new LeasedLoads<>(
+                client.cache(stored, keys, values), entries, integration, expiry, listeners, counters);
         this.bulkLoads = new BulkLoads<>(entries, integration, changes, loads, background);
     }
 
@@ -422,7 +423,12 @@ final class JCache<K, V> implements Cache<K, V> {
     public void registerCacheEntryListener(CacheEntryListenerConfiguration<K, V> listener) {
         requireOpen();
         configuration.addCacheEntryListenerConfiguration(listener);
-        listeners.add(listener);
+        try {
+            listeners.add(listener);
+        } catch (RuntimeException e) {
+            configuration.removeCacheEntryListenerConfiguration(listener);
+            throw e;
+        }
     }
 
     @Override
@@ -453,6 +459,7 @@ final class JCache<K, V> implements Cache<K, V> {
             isClosed = true;
         }
         manager.closed(this);
+        listeners.unfollow();
         enableManagement(false);
         enableStatistics(false);
         List<@Nullable Object> parts = new ArrayList<>(integration.parts());

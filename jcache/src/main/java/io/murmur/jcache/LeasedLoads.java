@@ -19,6 +19,7 @@ final class LeasedLoads<K, V> {
     private static final int MAX_KEYS = 250;
 
     private final Cache<K, V> cache;
+    private final StoredEntries<K, V> entries;
     private final Integration<K, V> integration;
     private final ExpiryRules expiry;
     private final Listeners<K, V> listeners;
@@ -26,11 +27,13 @@ final class LeasedLoads<K, V> {
 
     LeasedLoads(
             Cache<K, V> cache,
+            StoredEntries<K, V> entries,
             Integration<K, V> integration,
             ExpiryRules expiry,
             Listeners<K, V> listeners,
             CacheCounters counters) {
         this.cache = cache;
+        this.entries = entries;
         this.integration = integration;
         this.expiry = expiry;
         this.listeners = listeners;
@@ -52,6 +55,7 @@ final class LeasedLoads<K, V> {
                 .get(key, missing -> {
                     Optional<V> loaded = Optional.ofNullable(integration.load(missing));
                     isLoaded[0] = loaded.isPresent();
+                    loaded.ifPresent(found -> entries.loaded(key, found, timeToLive));
                     return loaded;
                 })
                 .orElse(null);
@@ -71,7 +75,12 @@ final class LeasedLoads<K, V> {
                 integration.loadAll(some).forEach((key, value) -> {
                     all.put(key, value);
                     Duration timeToLive = expiry.ofNew();
-                    if (!timeToLive.isZero() && reserved.fill(key, value, StoredEntries.lasting(timeToLive))) {
+                    if (!timeToLive.isZero()
+                            && entries.fill(
+                                    key,
+                                    value,
+                                    timeToLive,
+                                    () -> reserved.fill(key, value, StoredEntries.lasting(timeToLive)))) {
                         created(key, value);
                     }
                 });

@@ -1,14 +1,20 @@
 package io.murmur.jcache;
 
+import io.murmur.client.MurmurException;
+import io.murmur.jcache.KnownEntries.Difference;
+import io.murmur.kernel.data.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import javax.cache.Cache;
+import javax.cache.CacheException;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.event.CacheEntryCreatedListener;
 import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.CacheEntryEventFilter;
+import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.event.CacheEntryListener;
 import javax.cache.event.CacheEntryListenerException;
 import javax.cache.event.CacheEntryRemovedListener;
@@ -18,39 +24,78 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listeners of a cache, which are told what this process does with its entries. What other processes do is not told, nor when the cluster lets a value expire. */
+/** Listeners of a cache. The calls of this process tell them what they do. A {@link ChangeFollower} tells them the rest, and runs only while there is a listener. */
 final class Listeners<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
     private final Cache<K, V> cache;
+    private final StoredEntries<K, V> entries;
     private final Executor background;
     private final List<Listener<K, V>> all = new CopyOnWriteArrayList<>();
 
     /** One event after the other. */
     private final List<Runnable> waiting = new ArrayList<>();
 
+    /** Null while there is no listener. */
+    private @Nullable Following following;
+
+    private record Following(ChangeFollower follower, KnownEntries known) {}
+
     private record Listener<K, V>(
             CacheEntryListenerConfiguration<K, V> configuration,
             CacheEntryListener<? super K, ? super V> listener,
             @Nullable CacheEntryEventFilter<? super K, ? super V> filter) {}
 
-    Listeners(Cache<K, V> cache, Executor background) {
+    Listeners(Cache<K, V> cache, StoredEntries<K, V> entries, Executor background) {
         this.cache = cache;
+        this.entries = entries;
         this.background = background;
     }
 
-    void add(CacheEntryListenerConfiguration<K, V> configuration) {
-        all.add(new Listener<>(
+    /** Adds a listener. For the first one it reads the whole cache, and throws a {@link CacheException} when the cluster does not answer. */
+    synchronized void add(CacheEntryListenerConfiguration<K, V> configuration) {
+        Listener<K, V> added = new Listener<>(
                 configuration,
                 configuration.getCacheEntryListenerFactory().create(),
                 configuration.getCacheEntryEventFilterFactory() == null
                         ? null
-                        : configuration.getCacheEntryEventFilterFactory().create()));
+                        : configuration.getCacheEntryEventFilterFactory().create());
+        if (following == null) {
+            follow(configuration.isOldValueRequired());
+        } else if (configuration.isOldValueRequired()) {
+            following.known().keepValues(true);
+        }
+        all.add(added);
     }
 
-    void remove(CacheEntryListenerConfiguration<K, V> configuration) {
+    private void follow(boolean keepsValues) {
+        KnownEntries known = new KnownEntries();
+        known.keepValues(keepsValues);
+        ChangeFollower follower = entries.follow(known);
+        following = new Following(follower, known);
+        try {
+            follower.start(this::tellDifference);
+        } catch (MurmurException | CacheException e) {
+            unfollow();
+            throw new CacheException("the listener was not registered: " + e.getMessage(), e);
+        }
+    }
+
+    synchronized void remove(CacheEntryListenerConfiguration<K, V> configuration) {
         all.removeIf(one -> one.configuration().equals(configuration));
+        if (all.isEmpty()) {
+            unfollow();
+        }
+    }
+
+    /** Stops hearing of other processes. */
+    synchronized void unfollow() {
+        if (following != null) {
+            entries.unfollow();
+            following.follower().close();
+            following = null;
+        }
     }
 
     boolean isEmpty() {
@@ -60,14 +105,46 @@ final class Listeners<K, V> {
     /** @param value the new one; null of what is gone */
     void tell(EventType type, K key, @Nullable V value, @Nullable V former) {
         for (Listener<K, V> one : all) {
-            V told = one.configuration().isOldValueRequired() ? former : null;
-            Event<K, V> event = new Event<>(cache, type, key, value == null ? told : value, told);
+            Event<K, V> event = event(one, type, key, value, former);
             if (one.configuration().isSynchronous()) {
                 tell(one, event);
             } else {
                 later(() -> tell(one, event));
             }
         }
+    }
+
+    /** Tells what no call of this process has done, and waits until all listeners have heard it: slow listeners hear less, and nothing piles up. */
+    private void tellDifference(Key stored, Difference difference) {
+        try {
+            K key = entries.key(stored);
+            V value = entries.value(difference.value());
+            V former = formerValue(difference);
+            for (Listener<K, V> one : all) {
+                Event<K, V> event = event(one, difference.type(), key, value, former);
+                later(() -> tell(one, event));
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("listeners of the cache '{}' were not told of an entry: {}", cache.getName(), e.toString());
+        }
+        CompletableFuture<Boolean> heard = new CompletableFuture<>();
+        later(() -> heard.complete(true));
+        heard.join();
+    }
+
+    /** Returns null also for a value whose class has changed: the value that replaces it is told all the same. */
+    private @Nullable V formerValue(Difference difference) {
+        try {
+            return entries.value(difference.former());
+        } catch (RuntimeException e) {
+            LOG.debug("an old value cannot be read any more", e);
+            return null;
+        }
+    }
+
+    private Event<K, V> event(Listener<K, V> to, EventType type, K key, @Nullable V value, @Nullable V former) {
+        V told = to.configuration().isOldValueRequired() ? former : null;
+        return new Event<>(cache, type, key, value == null ? told : value, told);
     }
 
     private static <K, V> void tell(Listener<K, V> one, Event<K, V> event) {
@@ -92,15 +169,17 @@ final class Listeners<K, V> {
             updated.onUpdated(events);
         } else if (type == EventType.REMOVED && listener instanceof CacheEntryRemovedListener removed) {
             removed.onRemoved(events);
+        } else if (type == EventType.EXPIRED && listener instanceof CacheEntryExpiredListener expired) {
+            expired.onExpired(events);
         }
     }
 
     private void later(Runnable telling) {
         synchronized (waiting) {
-            waiting.add(telling);
-            if (waiting.size() == 1) {
+            if (waiting.isEmpty()) {
                 background.execute(this::tellWaiting);
             }
+            waiting.add(telling);
         }
     }
 
@@ -114,7 +193,8 @@ final class Listeners<K, V> {
             }
             try {
                 next.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
+                // Whatever it throws, the events behind it are told.
                 LOG.warn("a listener has failed", e);
             } finally {
                 synchronized (waiting) {

@@ -2,10 +2,13 @@ package io.murmur.jcache;
 
 import io.murmur.client.Batch;
 import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.Read;
+import io.murmur.jcache.KnownEntries.Stored;
+import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Marker;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +17,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +32,15 @@ final class StoredEntries<K, V> {
     /** The same, in which a lease is seen. */
     private final BlockingCache<K, byte[]> withLeases;
 
+    /** The same, with keys as they are stored, too. */
+    private final Cache<Key, byte[]> asStored;
+
+    private final String name;
+    private final Codec<K> keys;
     private final Codec<V> values;
+
+    /** Null while the cache has no listeners. */
+    private volatile @Nullable KnownEntries known;
 
     /** An entry as it was read. */
     record Held<V>(byte[] bytes, V value, Optional<Instant> expiresAt) {}
@@ -36,7 +48,52 @@ final class StoredEntries<K, V> {
     StoredEntries(MurmurClient client, String name, Codec<K> keys, Codec<V> values) {
         this.cache = client.cache(name, keys, Codec.bytes()).blocking();
         this.withLeases = client.cache(name, keys, Codec.stored()).blocking();
+        this.asStored = client.cache(name, Codec.of(Key::bytes, bytes -> new Key(name, bytes)), Codec.stored());
+        this.name = name;
+        this.keys = keys;
         this.values = values;
+    }
+
+    /** Returns a follower that is not started yet, and records the changes of this process for it from now on. */
+    ChangeFollower follow(KnownEntries record) {
+        known = record;
+        return new ChangeFollower(name, asStored, record);
+    }
+
+    /** Records no more changes. */
+    void unfollow() {
+        known = null;
+    }
+
+    K key(Key stored) {
+        return keys.decode(stored.bytes());
+    }
+
+    @Nullable
+    V value(byte @Nullable [] stored) {
+        return stored == null ? null : values.decode(stored);
+    }
+
+    /** Records a value that this process has loaded, before it is stored. */
+    void loaded(K key, V value, Duration timeToLive) {
+        fill(key, value, timeToLive, () -> true);
+    }
+
+    /** Has a loaded value stored, and records it. Returns whether it was stored. */
+    boolean fill(K key, V value, Duration timeToLive, BooleanSupplier storing) {
+        return known == null ? storing.getAsBoolean() : recorded(key, values.encode(value), timeToLive, storing);
+    }
+
+    /** @param bytes null for a removal */
+    private boolean recorded(K key, byte @Nullable [] bytes, Duration timeToLive, BooleanSupplier change) {
+        KnownEntries record = known;
+        if (record == null) {
+            return change.getAsBoolean();
+        }
+        Optional<Instant> end = timeToLive.equals(ExpiryRules.NEVER)
+                ? Optional.empty()
+                : Optional.of(Instant.now().plus(timeToLive));
+        return record.change(new Key(name, keys.encode(key)), bytes == null ? null : new Stored(bytes, end), change);
     }
 
     @Nullable
@@ -86,17 +143,24 @@ final class StoredEntries<K, V> {
      * @param timeToLive {@link ExpiryRules#NEVER} for no end
      */
     boolean create(K key, V value, Duration timeToLive) {
-        return cache.putIfAbsent(key, values.encode(value), lasting(timeToLive)).applied();
+        byte[] bytes = values.encode(value);
+        return recorded(
+                key,
+                bytes,
+                timeToLive,
+                () -> cache.putIfAbsent(key, bytes, lasting(timeToLive)).applied());
     }
 
     /** @param timeToLive null for that of the former value */
     boolean replace(K key, Held<V> former, V value, @Nullable Duration timeToLive) {
-        return cache.compareAndSet(
-                        key,
-                        former.bytes(),
-                        values.encode(value),
-                        lasting(timeToLive == null ? left(former) : timeToLive))
-                .applied();
+        byte[] bytes = values.encode(value);
+        Duration time = timeToLive == null ? left(former) : timeToLive;
+        return recorded(
+                key,
+                bytes,
+                time,
+                () -> cache.compareAndSet(key, former.bytes(), bytes, lasting(time))
+                        .applied());
     }
 
     /** Has the same value end at another time. */
@@ -105,7 +169,11 @@ final class StoredEntries<K, V> {
     }
 
     boolean remove(K key, Held<V> held) {
-        return cache.remove(key, held.bytes()).applied();
+        return recorded(
+                key,
+                null,
+                ExpiryRules.NEVER,
+                () -> cache.remove(key, held.bytes()).applied());
     }
 
     /** Keeps a load that is under way for a key from being stored. Returns false when the key has a value. */

@@ -6,6 +6,7 @@
  *   <li>{@code JCache}: what the calls of a cache mean; each is an {@code EntryStep} on one entry, which {@code EntryChanges} takes.
  *   <li>{@code StoredEntries}: entries as the cluster has them.
  *   <li>{@code ExpiryRules}, {@code Listeners}, {@code CacheCounters}, {@code Integration}: what else a cache's configuration asks for.
+ *   <li>{@code ChangeFollower} and {@code KnownEntries}: how listeners hear of other processes and of expiries.
  * </ul>
  */
 @NullMarked

@@ -1,0 +1,42 @@
+package io.murmur.jcache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.jcache.KnownEntries.Stored;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Marker;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Changes of the own process that meet what the follower has read. */
+class KnownEntriesTest {
+
+    private static final Key KEY = Key.of("cache", "key");
+
+    private final KnownEntries known = new KnownEntries();
+
+    private static Stored value(String text) {
+        return new Stored(text.getBytes(UTF_8), Optional.empty());
+    }
+
+    @Test
+    void whatWasReadBeforeAnOwnChangeIsNoEvent() {
+        known.beginTurn();
+        known.change(KEY, value("own"), () -> true);
+
+        assertThat(known.compare(KEY, value("older"), () -> value("own"))).isNull();
+        assertThat(known.compare(KEY, null, () -> value("own"))).isNull();
+    }
+
+    @Test
+    void theLeaseOfAnOwnLoadIsNoRemoval() {
+        known.change(KEY, value("loaded"), () -> true);
+        known.beginTurn();
+        Stored lease = new Stored(Marker.lease(UUID.randomUUID()), Optional.empty());
+
+        assertThat(known.compare(KEY, lease, () -> lease)).isNull();
+        assertThat(known.keys()).containsExactly(KEY);
+    }
+}
