@@ -11,7 +11,13 @@
   </parent>
 
   <artifactId>murmur-test-support</artifactId>
-  <description>A node in the process of a test</description>
+  <name>${project.artifactId}</name>
+  <description>A node for tests, in their own process or in a container</description>
+
+  <properties>
+    <!-- MurmurContainer runs on Java 17; the node that EmbeddedMurmur starts needs 21. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -28,6 +34,12 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-client-java</artifactId>
+    </dependency>
+    <dependency>
+      <!-- For MurmurContainer alone. -->
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 

@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@link io.murmur.docker.ZonesTest}: the tests, each of which shows that its fault was there.
  *   <li>{@link io.murmur.docker.ComposeTest}: the cluster of {@code compose.yaml}, started, scaled and stopped.
+ *   <li>{@link io.murmur.docker.MurmurContainerTest}: the container that applications start in their tests.
  *   <li>{@link io.murmur.docker.ZoneCluster}: networks and nodes, and when all is well with them.
  *   <li>{@link io.murmur.docker.NodeContainer}: one node in its container, its addresses and pages.
  *   <li>{@link io.murmur.docker.LinkFaults}: packets that are lost or late between nodes.

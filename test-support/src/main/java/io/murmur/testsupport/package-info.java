@@ -1,4 +1,4 @@
-/** A cluster of one node in the process of a test: {@link io.murmur.testsupport.EmbeddedMurmur}. */
+/** A cluster of one node for tests: {@link io.murmur.testsupport.EmbeddedMurmur} in their own process, {@link io.murmur.testsupport.MurmurContainer} in a container. */
 @NullMarked
 package io.murmur.testsupport;
 

@@ -1,0 +1,40 @@
+package io.murmur.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.testsupport.MurmurContainer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.testcontainers.junit.jupiter.Testcontainers;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisClusterClient;
+
+/** The container of applications' tests, used by clients that know no names of containers. */
+@Tag("docker")
+@Testcontainers(disabledWithoutDocker = true)
+class MurmurContainerTest {
+
+    @Test
+    void clientsOnTheHostReachTheNodeAtTheAddressThatItTellsThem() {
+        // Of all names this JVM knows localhost alone.
+        var unused = new Hosts();
+        try (MurmurContainer murmur = new MurmurContainer("murmur:local")) {
+            murmur.start();
+            try (MurmurClient client = murmur.client();
+                    RedisClusterClient redis =
+                            RedisClusterClient.create(new HostAndPort(murmur.getHost(), murmur.redisPort()))) {
+                BlockingCache<String, String> cache =
+                        client.cache("default", Codec.string(), Codec.string()).blocking();
+
+                cache.put("java", "1");
+                redis.set("redis", "2");
+
+                assertThat(redis.get("java")).isEqualTo("1");
+                assertThat(cache.get("redis")).contains("2");
+            }
+        }
+    }
+}
