@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-anti-entropy</artifactId>
+  <name>${project.artifactId}</name>
   <description>Finding and mending what replicas disagree on</description>
 
   <dependencies>

@@ -57,6 +57,20 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+          <configuration>
+            <!-- A build that fails publishes nothing. -->
+            <deployAtEnd>true</deployAtEnd>
+          </configuration>
+        </plugin>
         <!-- So that "mvn spotless:apply" finds it here as well. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

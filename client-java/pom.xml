@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-client-java</artifactId>
+  <name>${project.artifactId}</name>
   <description>The Java client</description>
 
   <properties>

@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-engine</artifactId>
+  <name>${project.artifactId}</name>
   <description>A whole node without sockets, threads, files and clocks</description>
 
   <dependencies>

@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-gossip</artifactId>
+  <name>${project.artifactId}</name>
   <description>Who is there and who is alive</description>
 
   <dependencies>

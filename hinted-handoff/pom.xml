@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-hinted-handoff</artifactId>
+  <name>${project.artifactId}</name>
   <description>Keeping a write for a replica that is away</description>
 
   <dependencies>

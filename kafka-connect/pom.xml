@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-kafka-connect</artifactId>
+  <name>${project.artifactId}</name>
   <description>Source and sink connector for Kafka Connect</description>
 
   <properties>

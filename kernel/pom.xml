@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-kernel</artifactId>
+  <name>${project.artifactId}</name>
   <description>The shared vocabulary: keys, slots, ring, versions, cells, messages, wire format, and the seams to the outside world</description>
 
   <properties>

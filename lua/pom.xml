@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-lua</artifactId>
+  <name>${project.artifactId}</name>
   <description>Lua 5.1 in a sandbox</description>
 
   <dependencies>

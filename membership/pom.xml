@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-membership</artifactId>
+  <name>${project.artifactId}</name>
   <description>The ring agreed, and changed while it is used</description>
 
   <dependencies>

@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-node</artifactId>
+  <name>${project.artifactId}</name>
   <description>The process</description>
 
   <dependencies>

@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-quorum</artifactId>
+  <name>${project.artifactId}</name>
   <description>Reading and writing N replicas</description>
 
   <dependencies>

@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-spring-boot-starter</artifactId>
+  <name>${project.artifactId}</name>
   <description>Spring's cache abstraction, for Spring Boot 4 and 3.5</description>
 
   <properties>

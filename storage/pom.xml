@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-storage</artifactId>
+  <name>${project.artifactId}</name>
   <description>One replica's data on one machine</description>
 
   <dependencies>

@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>murmur-transport</artifactId>
+  <name>${project.artifactId}</name>
   <description>Frames, TLS and connections of nodes and clients</description>
 
   <properties>

@@ -13,8 +13,7 @@
  *   <li>{@link io.murmur.handoff.HintLog}, {@link io.murmur.handoff.Segment}: its files, as the shard's thread sees them; {@link
  *       io.murmur.handoff.SegmentWriter}: as they are written; {@link io.murmur.handoff.HintReplay}: as they are read back at start; {@link
  *       io.murmur.handoff.HintFormat}: in bytes.
- *   <li>{@link io.murmur.handoff.HintDelivery}: gives a node its hints, or those who own the keys by now. {@link io.murmur.handoff.Requests}: what
- *       waits for an answer.
+ *   <li>{@link io.murmur.handoff.HintDelivery}: gives a node its hints, or those who own the keys by now.
  *   <li>{@link io.murmur.handoff.HintDecisions} (pure): what to do with a hint, and what to make of an answer.
  *   <li>{@link io.murmur.handoff.HintWindow}, {@link io.murmur.handoff.SendRate}, {@link io.murmur.handoff.Allowance}, {@link
  *       io.murmur.kernel.Backoff}, {@link io.murmur.handoff.Usage} (pure): how old, how fast, how many, when again, how much.

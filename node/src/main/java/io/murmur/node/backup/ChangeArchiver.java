@@ -58,7 +58,7 @@ public final class ChangeArchiver implements AutoCloseable {
      * Takes the next changes, and saves them when it is time.
      *
      * @return whether more may follow at once
-     * @throws MurmurException when the cluster fails a call; after a transient one the next step goes on
+     * @throws io.murmur.client.MurmurException when the cluster fails a call; after a transient one the next step goes on
      */
     public boolean step() throws IOException {
         List<EntryChange<byte[], byte[]>> changes = feed.next(Duration.ZERO);

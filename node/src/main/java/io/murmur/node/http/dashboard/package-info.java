@@ -1,5 +1,5 @@
 /**
- * Dashboard at {{@link io.murmur.node.http.dashboard.code} /}.
+ * Dashboard at {@code /}.
  *
  * <ul>
  *   <li>{@link io.murmur.node.http.dashboard.DashboardFiles}: the page, its script and its pictures.
