@@ -46,7 +46,7 @@ public final class CacheableCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "murmur,hazelcast,redisson,murmur-near,hazelcast-near,caffeine",
-            description = "(default: ${DEFAULT-VALUE})")
+            description = "also murmur-near-10s, with a bound of 10 s and not 1 s (default: ${DEFAULT-VALUE})")
     private List<String> caches = List.of();
 
     @Option(names = "--keys", defaultValue = "1000", description = "that are asked for (default: ${DEFAULT-VALUE})")

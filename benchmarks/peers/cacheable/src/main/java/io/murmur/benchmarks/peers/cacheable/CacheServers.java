@@ -15,6 +15,7 @@ import io.murmur.spring.SpringCaches;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,12 @@ final class CacheServers implements AutoCloseable {
         return manager;
     }
 
-    /** Three nodes of one shard, since they share the cores, with three fsynced copies of each value; a read asks two of them. */
-    static CacheServers murmur(Path folder, boolean isNear) throws Exception {
+    /**
+     * Three nodes of one shard, since they share the cores, with three fsynced copies of each value; a read asks two of them.
+     *
+     * @param staleness the near cache's bound; zero for no near cache
+     */
+    static CacheServers murmur(Path folder, Duration staleness) throws Exception {
         return new CacheServers(parts -> {
             LocalCluster cluster =
                     new LocalCluster(folder, PORT, MEMBERS, MEMBERS, List.of("--set", "shards=1"), List.of());
@@ -72,7 +77,8 @@ final class CacheServers implements AutoCloseable {
             parts.add(client::close);
             MurmurProperties properties = new MurmurProperties();
             MurmurProperties.CacheProperties own = new MurmurProperties.CacheProperties();
-            own.setNearBytes(isNear ? NEAR_BYTES : 0);
+            own.setNearBytes(staleness.isZero() ? 0 : NEAR_BYTES);
+            own.setNearStaleness(staleness);
             properties.setCaches(Map.of(CachedMethod.CACHE, own));
             SpringCaches caches = new SpringCaches(client, properties);
             parts.add(caches::destroy);

@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,10 +41,11 @@ final class CacheableComparison {
         int keys = Integer.parseInt(arguments[2]);
         int warmUp = Integer.parseInt(arguments[3]);
         Map<String, Starting> caches = new LinkedHashMap<>();
-        caches.put("murmur", folder -> CacheServers.murmur(folder, false));
+        caches.put("murmur", folder -> CacheServers.murmur(folder, Duration.ZERO));
         caches.put("hazelcast", folder -> CacheServers.hazelcast(false));
         caches.put("redisson", CacheServers::redisson);
-        caches.put("murmur-near", folder -> CacheServers.murmur(folder, true));
+        caches.put("murmur-near", folder -> CacheServers.murmur(folder, Duration.ofSeconds(1)));
+        caches.put("murmur-near-10s", folder -> CacheServers.murmur(folder, Duration.ofSeconds(10)));
         caches.put("hazelcast-near", folder -> CacheServers.hazelcast(true));
         caches.put("caffeine", folder -> CacheServers.caffeine());
         Results results = new Results(
