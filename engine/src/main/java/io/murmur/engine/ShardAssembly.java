@@ -80,6 +80,7 @@ final class ShardAssembly {
                                         interception
                                                 .observer(observer)
                                                 .and(quorum.expiries())
+                                                .and(quorum.decisionPause())
                                                 .and(quorum.changeReporter()))),
                         world.liveness(),
                         world.random(),

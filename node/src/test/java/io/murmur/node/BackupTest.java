@@ -4,19 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.MurmurClient;
+import io.murmur.engine.EngineShard;
+import io.murmur.kernel.data.Key;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
+import io.murmur.quorum.DecisionPause;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
@@ -51,6 +58,22 @@ class BackupTest {
         return type(all);
     }
 
+    /** Starts a, b and c. A backup finds the HTTP ports of the others by what a has heard of them. */
+    private TestCluster threeNodes() throws Exception {
+        TestCluster cluster = TestCluster.started(folder.resolve("first"), "a", "b", "c");
+        Await.until(
+                "a has heard of all HTTP ports",
+                () -> cluster.node("a")
+                                .engine()
+                                .look(view -> view.endpoints().stream()
+                                        .filter(endpoint ->
+                                                endpoint.state().attributes().httpPort() != 0)
+                                        .count())
+                                .join()
+                        == 3);
+        return cluster;
+    }
+
     private String backups() {
         return folder.resolve("backups").toString();
     }
@@ -59,7 +82,7 @@ class BackupTest {
     void whatWasAcknowledgedBeforeIsThereOnAClusterOfAnotherSize() throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
         int before;
-        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a", "b", "c");
+        try (TestCluster cluster = threeNodes();
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             assertThat(type(cluster.node("a"), "cache", "create", "orders", "--ttl", "1h"))
@@ -114,8 +137,56 @@ class BackupTest {
     }
 
     @Test
+    void transfersGoOnWhileABackupIsMadeAndTheirSumIsRestored() throws Exception {
+        try (TestCluster cluster = threeNodes();
+                RespClient redis = new RespClient(cluster.node("b").respPort())) {
+            transfer(redis);
+            FutureTask<Integer> backup = new FutureTask<>(() -> type(cluster.node("a"), "backup", "create", backups()));
+            Thread.ofPlatform().start(backup);
+            while (!backup.isDone()) {
+                transfer(redis);
+            }
+            assertThat(backup.get()).as(err.toString()).isZero();
+            assertThat(out.toString()).contains("3 nodes").contains("changes of several keys waited for");
+        }
+        try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d");
+                RespClient redis = new RespClient(cluster.node("d").respPort())) {
+            assertThat(type(cluster.node("d"), "backup", "restore", backups()))
+                    .as(err.toString())
+                    .isZero();
+            assertThat(redis.say("MGET {a}from {a}to")).matches("\\[\"-(\\d+)\", \"\\1\"]");
+        }
+    }
+
+    private static void transfer(RespClient redis) throws IOException {
+        redis.say("MULTI");
+        redis.say("DECR {a}from");
+        redis.say("INCR {a}to");
+        redis.say("EXEC");
+    }
+
+    @Test
+    void aNodeThatHasStoredADecisionInItsPauseSaysSo() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            EngineShard shard = cluster.node("a").engine().shardOf(Key.of("default", "{a}to"));
+            DecisionPause pause = shard.quorum().decisionPause();
+            for (boolean isTransfer : List.of(false, true)) {
+                CompletableFuture<Void> paused = new CompletableFuture<>();
+                shard.loop().execute(() -> pause.begin(Duration.ZERO, () -> paused.complete(null)));
+                paused.get();
+                redis.say("INCR {a}to");
+                if (isTransfer) {
+                    transfer(redis);
+                }
+                assertThat(shard.ask(same -> pause.end()).get()).isEqualTo(!isTransfer);
+            }
+        }
+    }
+
+    @Test
     void aMinorityOfTheOwnersMayBeAway() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a", "b", "c")) {
+        try (TestCluster cluster = threeNodes()) {
             cluster.stop("c");
             assertThat(type(cluster.node("a"), "backup", "create", backups()))
                     .as(err.toString())

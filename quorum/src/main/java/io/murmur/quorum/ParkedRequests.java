@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Requests that were routed by a newer ring than this node's: they wait until it has that ring as well, or their deadlines pass. Bounded
- * by number and by the bytes of their values.
+ * Requests that were routed by a newer ring than this node's: they wait until it has that ring as well, or their deadlines pass. Others wait
+ * here for the end of a {@link DecisionPause}. Bounded by number and by the bytes of their values.
  */
 final class ParkedRequests {
 

@@ -173,7 +173,7 @@ public final class QuorumShard {
      * or refused, and calls that were routed by a former one are routed again.
      */
     public void ringChanged() {
-        replica.ringChanged();
+        replica.serveParked();
         coordinator.ringChanged();
         evictionSchedule.budgetsChanged();
         expiries.cachesChanged();
@@ -195,6 +195,11 @@ public final class QuorumShard {
     /** Returns what reports changes to nodes whose clients keep values; to be told of each change to what the storage holds. */
     public ChangeReporter changeReporter() {
         return changeReporter;
+    }
+
+    /** Returns what keeps changes of several keys out of a backup's snapshots; to be told of each change to what the storage holds. */
+    public DecisionPause decisionPause() {
+        return replica.decisionPause;
     }
 
     /**

@@ -13,7 +13,7 @@ package io.murmur.quorum;
  * @param reroutes calls that were routed again because the ring had changed
  * @param replicaRefusals requests of coordinators refused by this shard's replica
  * @param expiredRequests requests dropped because their deadline had passed
- * @param parkedRequests requests of coordinators that had to wait for a newer ring
+ * @param parkedRequests requests of coordinators that had to wait for a newer ring, or for a backup's snapshots
  * @param overloaded calls refused because too many were pending
  * @param hintsKept hints for owners that missed a write, durable on this node
  * @param hintsRefused hints that were not kept: what they held is left to anti-entropy

@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replica {
 
+    final DecisionPause decisionPause;
+
     private final NodeId self;
     private final Clock clock;
     private final HybridClock hybridClock;
@@ -68,6 +70,7 @@ final class Replica {
         this.ring = environment.ring();
         this.hints = environment.hints();
         this.parked = new ParkedRequests(environment.timers(), counters);
+        this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
         this.ballots = ballots;
         this.recentWrites = recentWrites;
@@ -98,11 +101,15 @@ final class Replica {
                 ? settings.caches().getToClear(name)
                 : settings.caches().get(name);
         long since = now.since(now.partitionOf(request.key().slot()));
-        if (cache != null && request.epoch() > since) {
+        boolean isOfNewerRing = cache != null && request.epoch() > since;
+        if (isOfNewerRing) {
             ring.newerAt(from);
+        }
+        if (isOfNewerRing || decisionPause.delays(request)) {
             if (!parked.park(new ParkedRequests.Waiting(from, request, reply), leftNanos)) {
                 counters.replicaRefusals++;
-                Failure full = new Failure.Overloaded("too much waits for the ring of epoch " + request.epoch());
+                Failure full = new Failure.Overloaded(
+                        "too much waits for " + (isOfNewerRing ? "the ring of epoch " + request.epoch() : "a backup"));
                 reply.accept(new PeerReply.Refused(request.id(), now.epoch(), full));
             }
             return;
@@ -263,8 +270,8 @@ final class Replica {
         storage.write(accept.key(), accept.cell(), Durability.FSYNC, acceptance::written);
     }
 
-    /** What waited for a newer ring is served or refused by it, or goes on waiting for a newer one still. */
-    void ringChanged() {
+    /** Serves or refuses what has waited for a newer ring or for the end of a pause, unless it has to wait longer. */
+    void serveParked() {
         for (ParkedRequests.Waiting waiting : parked.release()) {
             handle(waiting.from(), waiting.request(), waiting.reply());
         }

@@ -24,7 +24,7 @@
  *   <li>{@link io.murmur.quorum.GroupChange}: several keys of one slot, changed together or not at all, in {@link io.murmur.quorum.GroupSteps}; {@link
  *       io.murmur.quorum.GroupLock} and {@link io.murmur.quorum.GroupDecision}: what is kept of it; {@link io.murmur.quorum.GroupChanges}: all that a shard
  *       coordinates, and the locks that it meets; {@link io.murmur.quorum.GroupCall}: one caller's part; {@link io.murmur.quorum.TakenKey}: one of its keys, as
- *       others see it who wait.
+ *       others see it who wait; {@link io.murmur.quorum.DecisionPause} and {@link io.murmur.quorum.SavedValue}: how a backup has all of it or nothing.
  *   <li>{@link io.murmur.quorum.KeyLists}: which keys a cache has; {@link io.murmur.quorum.MergedHeads} (pure): what several owners say of
  *       that, written.
  *   <li>{@link io.murmur.quorum.ChangeReporter}: what an owner tells of changes; {@link io.murmur.quorum.ChangeTracker}: when others may count on that; {@link

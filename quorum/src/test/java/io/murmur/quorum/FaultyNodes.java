@@ -87,6 +87,11 @@ abstract class FaultyNodes {
             throw new AssertionError("nobody scans here");
         }
 
+        /** Returns what is durable now. */
+        Map<Key, Cell> held() {
+            return disk.held;
+        }
+
         void sync() {
             for (int count = log.size(); count > 0; count--) {
                 log.removeFirst().run();

@@ -88,13 +88,33 @@ public final class Snapshots {
         String id = String.format(Locale.ROOT, "%x-%d", nanos.getAsLong(), ++number);
         Snapshot next = new Snapshot(id, Files.createDirectories(folder.resolve(id)), nanos.getAsLong());
         last = next;
-        return store.save(next.folder)
+        return save(next);
+    }
+
+    /** Makes a snapshot anew under its id, with all that this node has acknowledged by now. Throws when there is no such snapshot. */
+    public synchronized CompletableFuture<Made> renew(String id) throws IOException {
+        if (last == null || !last.id.equals(id)) {
+            throw new IOException("there is no snapshot '" + id + "'");
+        }
+        last.usedNanos = nanos.getAsLong();
+        removeAll(last.folder);
+        Files.createDirectories(last.folder);
+        return save(last);
+    }
+
+    private CompletableFuture<Made> save(Snapshot snapshot) {
+        return store.save(snapshot.folder)
                 .whenComplete((files, failure) -> {
                     if (failure != null) {
-                        end(id);
+                        end(snapshot.id);
                     }
                 })
-                .thenApply(files -> new Made(id, files));
+                .thenApply(files -> new Made(snapshot.id, files));
+    }
+
+    /** Returns whether the snapshot of this id is there. */
+    public synchronized boolean has(String id) {
+        return last != null && last.id.equals(id);
     }
 
     /**
@@ -125,7 +145,7 @@ public final class Snapshots {
 
     /** Removes a snapshot: it has been fetched. Blocks. */
     public synchronized void end(String id) {
-        if (last != null && last.id.equals(id)) {
+        if (has(id)) {
             last = null;
             removeAll(folder);
         }

@@ -5,20 +5,16 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.BackupOwners;
+import io.murmur.node.cli.admin.ClusterSnapshots.Snapshot;
 import io.murmur.storage.SavedFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -50,9 +46,6 @@ final class BackupCreateCommand implements Callable<Integer> {
 
     private long keptNanos = System.nanoTime();
 
-    /** What a node has made. */
-    private record Snapshot(String at, String node, JsonNode page) {}
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -61,9 +54,9 @@ final class BackupCreateCommand implements Callable<Integer> {
         String name = Backup.nameAt(moment);
         ClusterPage cluster = node.cluster();
         ArrayNode caches = (ArrayNode) node.caches().path("caches");
-        List<Snapshot> snapshots = new ArrayList<>();
-        try {
-            Map<String, String> missing = makeAll(cluster, snapshots);
+        try (ClusterSnapshots made = new ClusterSnapshots(node)) {
+            List<Snapshot> snapshots = made.make(cluster);
+            Map<String, String> missing = made.missing();
             Duration spread = Duration.between(moment, Instant.now());
             BackupOwners owners = BackupOwners.ofRing(node.ring());
             checkOwners(owners, caches, cluster, missing);
@@ -71,7 +64,7 @@ final class BackupCreateCommand implements Callable<Integer> {
             long[] fetched = {0};
             List<SavedFile> files = new ArrayList<>();
             for (Snapshot snapshot : snapshots) {
-                for (JsonNode line : snapshot.page.path("files")) {
+                for (JsonNode line : snapshot.page().path("files")) {
                     keep(snapshots);
                     files.add(fetch(backups, snapshot, line, fetched, snapshots));
                 }
@@ -79,40 +72,11 @@ final class BackupCreateCommand implements Callable<Integer> {
             Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, spread);
             backups.write(backup);
             out.println(name + ": " + snapshots.size() + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
-                    + TextTable.bytes(fetched[0]) + " were fetched");
-        } finally {
-            for (Snapshot snapshot : snapshots) {
-                node.endSnapshot(snapshot.at, snapshot.page.path("id").asText());
-            }
+                    + TextTable.bytes(fetched[0]) + " were fetched; changes of several keys waited for "
+                    + made.pause().toMillis() + " ms");
         }
         out.flush();
         return 0;
-    }
-
-    /** All at once, so that they are of about one moment. Returns who has made none, and why. */
-    private Map<String, String> makeAll(ClusterPage cluster, List<Snapshot> snapshots) throws InterruptedException {
-        Map<String, String> missing = new LinkedHashMap<>();
-        Map<ClusterPage.Line, Future<JsonNode>> asked = new LinkedHashMap<>();
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            for (ClusterPage.Line line : cluster.nodes()) {
-                if (!line.role().equals("none")) {
-                    asked.put(line, threads.submit(() -> node.makeSnapshot(node.addressOf(cluster, line))));
-                }
-            }
-            for (Map.Entry<ClusterPage.Line, Future<JsonNode>> one : asked.entrySet()) {
-                ClusterPage.Line line = one.getKey();
-                try {
-                    snapshots.add(new Snapshot(
-                            node.addressOf(cluster, line),
-                            line.id(),
-                            one.getValue().get()));
-                } catch (ExecutionException e) {
-                    Throwable why = e.getCause();
-                    missing.put(line.name(), String.valueOf((why == null ? e : why).getMessage()));
-                }
-            }
-        }
-        return missing;
     }
 
     /** A write is at a majority of its owners: of each key one of these has to be among those who answer. */
@@ -138,11 +102,11 @@ final class BackupCreateCommand implements Callable<Integer> {
         }
         keptNanos = now;
         for (Snapshot snapshot : snapshots) {
-            JsonNode file = snapshot.page.path("files").path(0);
+            JsonNode file = snapshot.page().path("files").path(0);
             if (!file.isMissingNode()) {
                 node.snapshotPart(
-                        snapshot.at,
-                        snapshot.page.path("id").asText(),
+                        snapshot.at(),
+                        snapshot.id(),
                         file.path("name").asText(),
                         file.path("bytes").asLong());
             }
@@ -153,11 +117,11 @@ final class BackupCreateCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         String name = line.path("name").asText();
         int checksum = (int) line.path("crc32c").asLong();
-        String kept = Backup.nameOf(snapshot.node, checksum, name);
+        String kept = Backup.nameOf(snapshot.member().id(), checksum, name);
         SavedFile file = new SavedFile(kept, line.path("bytes").asLong(), checksum);
         fetched[0] += backups.fetch(file, from -> {
             keep(all);
-            return node.snapshotPart(snapshot.at, snapshot.page.path("id").asText(), name, from);
+            return node.snapshotPart(snapshot.at(), snapshot.id(), name, from);
         });
         return file;
     }

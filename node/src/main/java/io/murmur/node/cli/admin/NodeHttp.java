@@ -112,9 +112,9 @@ final class NodeHttp {
         return post(at, "/snapshots", JSON.createObjectNode());
     }
 
-    /** A node's snapshot has been fetched, or is not wanted any more. */
-    void endSnapshot(String at, String id) throws IOException, InterruptedException {
-        post(at, "/snapshots/" + id + "/end", JSON.createObjectNode());
+    /** Has a node take a step with its snapshot: pause, renew, resume or end. Returns the node's answer. */
+    JsonNode stepOfSnapshot(String at, String id, String step) throws IOException, InterruptedException {
+        return post(at, "/snapshots/" + id + "/" + step, JSON.createObjectNode());
     }
 
     /** Returns a part of a file of a node's snapshot; empty at its end. */

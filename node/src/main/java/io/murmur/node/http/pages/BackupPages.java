@@ -3,6 +3,7 @@ package io.murmur.node.http.pages;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.engine.EngineShard;
 import io.murmur.node.Node;
 import io.murmur.node.backup.Snapshots;
 import io.murmur.node.http.HttpAnswer;
@@ -14,6 +15,8 @@ import io.murmur.node.http.Routes;
 import io.murmur.storage.SavedFile;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +24,16 @@ import java.util.concurrent.TimeUnit;
 /** Pages from which a backup fetches this node's tables. Who reads them has all data, so each needs what a change needs. */
 final class BackupPages implements Pages {
 
+    /** Changes of several keys wait so long for a backup that has died in its pause. */
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+
+    private final List<EngineShard> shards;
     private final Snapshots snapshots;
     private final Executor pageThread;
 
     BackupPages(Node node) {
         this.snapshots = new Snapshots(node.store(), node.configuration().data(), node.clock()::monotonicNanos);
+        this.shards = node.shards();
         this.pageThread = node.pageThread();
         node.httpLoop()
                 .scheduleWithFixedDelay(() -> pageThread.execute(snapshots::endIfForgotten), 1, 1, TimeUnit.MINUTES);
@@ -34,15 +42,28 @@ final class BackupPages implements Pages {
     @Override
     public void addTo(Routes routes) {
         routes.post("/snapshots", this::make);
+        routes.post("/snapshots/{id}/pause", (request, answer) -> ofSnapshot(request, answer, this::pause));
+        routes.post("/snapshots/{id}/renew", (request, answer) -> ofSnapshot(request, answer, this::renew));
+        routes.post("/snapshots/{id}/resume", (request, answer) -> ofSnapshot(request, answer, this::resume));
         routes.post("/snapshots/{id}/end", this::end);
         routes.post("/snapshots/{id}/files/{file}", this::read, "from");
     }
 
-    private void make(PageRequest request, HttpAnswer answer) {
+    /** Work for a page, which may block. */
+    private interface Work {
+        CompletableFuture<Response> begin() throws IOException;
+    }
+
+    /** Work for a page of one snapshot, which may block. */
+    private interface SnapshotWork {
+        CompletableFuture<Response> begin(String id) throws IOException;
+    }
+
+    private void onPageThread(HttpAnswer answer, Work work) {
         answer.when(CompletableFuture.supplyAsync(
                         () -> {
                             try {
-                                return snapshots.make().thenApply(BackupPages::made);
+                                return work.begin();
                             } catch (IOException e) {
                                 return CompletableFuture.completedFuture(
                                         Response.error(HttpResponseStatus.CONFLICT, String.valueOf(e.getMessage())));
@@ -50,6 +71,51 @@ final class BackupPages implements Pages {
                         },
                         pageThread)
                 .thenCompose(made -> made));
+    }
+
+    /** Only the backup that has the snapshot may pause, so that no other one ends its pause. */
+    private void ofSnapshot(PageRequest request, HttpAnswer answer, SnapshotWork work) {
+        String id = request.variable("id");
+        onPageThread(
+                answer,
+                () -> snapshots.has(id)
+                        ? work.begin(id)
+                        : CompletableFuture.completedFuture(Response.error(
+                                HttpResponseStatus.NOT_FOUND,
+                                "there is no snapshot '" + id + "'; it is over, or another one was made")));
+    }
+
+    private void make(PageRequest request, HttpAnswer answer) {
+        onPageThread(answer, () -> snapshots.make().thenApply(BackupPages::made));
+    }
+
+    private CompletableFuture<Response> pause(String id) {
+        return CompletableFuture.allOf(shards.stream().map(BackupPages::pause).toArray(CompletableFuture<?>[]::new))
+                .thenApply(ignored ->
+                        Response.json(JsonNodeFactory.instance.objectNode().put("paused", id)));
+    }
+
+    private static CompletableFuture<Void> pause(EngineShard shard) {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        shard.loop().execute(() -> shard.quorum().decisionPause().begin(LONGEST_PAUSE, () -> paused.complete(null)));
+        return paused;
+    }
+
+    private CompletableFuture<Response> renew(String id) throws IOException {
+        return snapshots.renew(id).thenApply(BackupPages::made);
+    }
+
+    private CompletableFuture<Response> resume(String id) {
+        return EngineShard.askEach(
+                        shards, shard -> shard.quorum().decisionPause().end())
+                .thenApply(unbroken -> unbroken.contains(false)
+                        ? Response.error(
+                                HttpResponseStatus.CONFLICT,
+                                "snapshot '" + id
+                                        + "' may have a part of a change of several keys: the nodes took more than "
+                                        + LONGEST_PAUSE.toSeconds()
+                                        + " s for their snapshots, or a repair came between; make the backup again")
+                        : Response.json(JsonNodeFactory.instance.objectNode().put("resumed", id)));
     }
 
     private static Response made(Snapshots.Made made) {

@@ -266,7 +266,7 @@ final class Metrics {
                 QuorumStatistics::reroutes);
         series.counter(
                 "murmur_parked_requests_total",
-                "Requests that waited for a newer ring.",
+                "Requests that waited for a newer ring, or for the snapshots of a backup.",
                 QuorumStatistics::parkedRequests);
         series.counter(
                 "murmur_replica_refusals_total",

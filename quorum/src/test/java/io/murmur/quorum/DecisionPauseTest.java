@@ -1,0 +1,174 @@
+package io.murmur.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Backups whose snapshots are made one after another, while two keys are changed together and messages are lost and reordered. */
+class DecisionPauseTest {
+
+    private static final int SEEDS = 200;
+    private static final int STEPS = 4000;
+    private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
+
+    /** Each change makes both values one byte longer. Every other backup is made without one of the nodes. */
+    private static final class Backups extends FaultyNodes {
+
+        private final boolean pauses;
+        private final Deque<Runnable> steps = new ArrayDeque<>();
+        private int pausing;
+        private int changing;
+        int withChanges;
+        int torn;
+
+        Backups(long seed, boolean pauses) {
+            super(seed, 0.2);
+            this.pauses = pauses;
+            run(STEPS, false);
+        }
+
+        @Override
+        void lost(Node node) {}
+
+        @Override
+        void call() {
+            if (changing < 2) {
+                change();
+            }
+            if (steps.isEmpty()) {
+                planBackup();
+            } else if (pausing == 0 && random.nextInt(4) == 0) {
+                steps.remove().run();
+            }
+        }
+
+        private void change() {
+            changing++;
+            GroupFunction<Boolean> grow = (current, now) -> {
+                Cell.Live next =
+                        new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, new byte[length(current.get(0)) + 1]);
+                return new GroupFunction.Changed<>(List.of(next, next), true);
+            };
+            anyNode().shard.changeAll(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
+        }
+
+        private void planBackup() {
+            List<Node> asked = new ArrayList<>(nodes.values());
+            Collections.shuffle(asked, random);
+            if (random.nextBoolean()) {
+                asked.removeLast();
+            }
+            Map<Key, Cell> saved = new HashMap<>();
+            if (pauses) {
+                steps.add(() -> asked.forEach(this::pause));
+            }
+            for (Node node : asked) {
+                steps.add(() -> node.storage.held().forEach((key, cell) -> saved.merge(key, cell, Cell::mergePresent)));
+            }
+            steps.add(() -> {
+                asked.forEach(node -> node.shard.decisionPause().end());
+                int first = restoredLength(KEYS.get(0), saved);
+                withChanges += first > 0 ? 1 : 0;
+                torn += first == restoredLength(KEYS.get(1), saved) ? 0 : 1;
+            });
+        }
+
+        private void pause(Node node) {
+            pausing++;
+            node.shard.decisionPause().begin(Duration.ofMinutes(1), () -> pausing--);
+        }
+
+        @Override
+        void calmDown() {
+            nodes.values().forEach(node -> node.shard.decisionPause().end());
+            super.calmDown();
+        }
+    }
+
+    private static int restoredLength(Key key, Map<Key, Cell> saved) {
+        try {
+            Cell cell = saved.get(key);
+            return cell == null ? 0 : length(SavedValue.of(key, cell, saved::get));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static int length(Cell.@Nullable Live cell) {
+        return cell == null ? 0 : cell.value().length;
+    }
+
+    @Test
+    void aBackupHasEachChangeWhollyOrNotAtAll() {
+        int withChanges = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Backups backups = new Backups(seed, true);
+            assertThat(backups.torn).as("seed %d", seed).isZero();
+            withChanges += backups.withChanges;
+        }
+        assertThat(withChanges).isGreaterThan(2 * SEEDS);
+    }
+
+    @Test
+    void withoutThePauseSomeBackupHasAPartOfAChange() {
+        assertThat(IntStream.range(0, SEEDS).anyMatch(seed -> new Backups(seed, false).torn > 0))
+                .isTrue();
+    }
+
+    /** Nodes without faults, on which one change is begun while all of them pause. */
+    private static final class Paused extends FaultyNodes {
+
+        @Nullable
+        CasOutcome<Boolean> outcome;
+
+        long answeredNanos;
+
+        Paused(Duration longest) {
+            super(1, 0);
+            nodes.values().forEach(node -> node.shard.decisionPause().begin(longest, () -> {}));
+            Cell.Live next = new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, new byte[1]);
+            long began = time.nanos();
+            anyNode()
+                    .shard
+                    .<Boolean>changeAll(
+                            KEYS,
+                            began + 1_000_000_000L,
+                            (current, now) -> new GroupFunction.Changed<>(List.of(next, next), true),
+                            told -> {
+                                outcome = told;
+                                answeredNanos = time.nanos() - began;
+                            });
+            calmDown();
+        }
+
+        @Override
+        void call() {}
+
+        @Override
+        void lost(Node node) {}
+    }
+
+    @Test
+    void aPauseThatNobodyEndsEndsByItselfAndTheChangeThatWaitedIsDone() {
+        Paused paused = new Paused(Duration.ofMillis(300));
+
+        assertThat(Objects.requireNonNull(paused.outcome)).isInstanceOf(CasOutcome.Done.class);
+        assertThat(Duration.ofNanos(paused.answeredNanos)).isBetween(Duration.ofMillis(300), Duration.ofMillis(320));
+    }
+}
