@@ -22,7 +22,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Measurement of what a follower adds to the processor time of a write. */
+/**
+ * Measurement of what a follower adds to the processor time of a write. Each turn writes the same keys once, and waits until the follower has been told of all.
+ * So no two writes are told as one, and the data does not grow: a flush or a compaction would count for the cache whose turn it happens to be.
+ */
 @Command(
         name = "follower",
         mixinStandardHelpOptions = true,
@@ -32,8 +35,8 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example: ./murmur bench follower"})
 final class FollowerCost implements Callable<Integer> {
 
-    private static final int WARM_UP_TURNS = 4;
-    private static final int TURNS = 5;
+    private static final int WARM_UP_TURNS = 8;
+    private static final int TURNS = 12;
     private static final int WRITES = 50_000;
     private static final int IN_FLIGHT = 64;
     private static final int VALUE_BYTES = 100;
@@ -53,31 +56,37 @@ final class FollowerCost implements Callable<Integer> {
                 spec.commandLine().getOut(),
                 "What a follower adds to a write",
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
-                cluster.words() + "; " + IN_FLIGHT + " writes of " + VALUE_BYTES + " bytes in flight");
+                cluster.words() + "; " + IN_FLIGHT + " writes of " + VALUE_BYTES + " bytes in flight, " + WRITES
+                        + " keys in each turn, after " + WARM_UP_TURNS + " turns of warm-up");
         page.header("turn", "not followed, microseconds", "followed", "ratio");
         try (LocalCluster nodes = cluster.start();
                 MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
             Cache<Long, byte[]> alone = create(client, "alone");
             Cache<Long, byte[]> followed = create(client, "followed");
             Semaphore told = new Semaphore(0);
-            // Each key is written once, so each write is told once.
             Thread.ofPlatform()
                     .daemon()
                     .start(() -> followed.changes("bench")
                             .forEach(change -> told.release(change instanceof EntryChange.Put ? 1 : 0)));
+            double aloneSum = 0;
+            double followedSum = 0;
             for (int turn = 1 - WARM_UP_TURNS; turn <= TURNS; turn++) {
                 double start = micros(nodes);
-                write(alone, turn);
+                write(alone);
                 double between = micros(nodes);
-                write(followed, turn);
+                write(followed);
                 if (!told.tryAcquire(WRITES, 1, TimeUnit.MINUTES)) {
                     throw new IOException(
                             "the follower was told of " + told.availablePermits() + " of " + WRITES + " writes");
                 }
+                double end = micros(nodes);
                 if (turn > 0) {
-                    report(page, turn, (between - start) / WRITES, (micros(nodes) - between) / WRITES);
+                    aloneSum += between - start;
+                    followedSum += end - between;
+                    report(page, String.valueOf(turn), (between - start) / WRITES, (end - between) / WRITES);
                 }
             }
+            report(page, "all", aloneSum / TURNS / WRITES, followedSum / TURNS / WRITES);
         }
         page.write(results.folder(), "follower");
         return 0;
@@ -88,13 +97,12 @@ final class FollowerCost implements Callable<Integer> {
         return client.cache(name, Codec.decimal(), Codec.bytes());
     }
 
-    private static void write(Cache<Long, byte[]> cache, long turn) throws InterruptedException {
+    private static void write(Cache<Long, byte[]> cache) throws InterruptedException {
         Semaphore free = new Semaphore(IN_FLIGHT);
         List<CompletableFuture<Receipt>> writes = new ArrayList<>();
-        for (int i = 0; i < WRITES; i++) {
+        for (long key = 0; key < WRITES; key++) {
             free.acquire();
-            writes.add(cache.put(turn * WRITES + i, new byte[VALUE_BYTES])
-                    .whenComplete((receipt, failure) -> free.release()));
+            writes.add(cache.put(key, new byte[VALUE_BYTES]).whenComplete((receipt, failure) -> free.release()));
         }
         writes.forEach(CompletableFuture::join);
     }
@@ -110,8 +118,12 @@ final class FollowerCost implements Callable<Integer> {
                 .sum();
     }
 
-    private static void report(Results page, int turn, double alone, double followed) {
-        page.row(turn, Math.round(alone), Math.round(followed), String.format(Locale.ROOT, "%.2f", followed / alone));
+    private static void report(Results page, String turn, double alone, double followed) {
+        page.row(
+                turn,
+                String.format(Locale.ROOT, "%.1f", alone),
+                String.format(Locale.ROOT, "%.1f", followed),
+                String.format(Locale.ROOT, "%.2f", followed / alone));
         page.fact(Map.of("benchmark", "follower", "turn", turn, "aloneMicros", alone, "followedMicros", followed));
     }
 }

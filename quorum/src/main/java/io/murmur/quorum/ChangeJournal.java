@@ -8,10 +8,9 @@ import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.Slots;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -34,16 +33,18 @@ final class ChangeJournal implements ChangeTracker.Listener {
     private final String cache;
     private final Clock clock;
     private final RandomGenerator random;
-    private final TreeMap<Long, Entry> entries = new TreeMap<>();
 
-    /** The latest number of each key. */
-    private final Map<Key, Long> numbers = new HashMap<>();
+    /** In the order of their numbers, up to {@link #last}. The first ones may be forgotten already: they are removed many at a time. */
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** Keys of the entries that nobody has been told. */
+    private final Set<Key> untold = new HashSet<>();
 
     private long id;
     private long last;
     private long forgotten;
 
-    /** The greatest number that anybody has been told. */
+    /** The greatest number that anybody has been told, or that is forgotten. */
     private long told;
 
     private long keptBytes;
@@ -76,7 +77,7 @@ final class ChangeJournal implements ChangeTracker.Listener {
     private void begin() {
         id = random.nextLong() | 1;
         entries.clear();
-        numbers.clear();
+        untold.clear();
         keptBytes = 0;
         forgotten = last;
         told = last;
@@ -103,18 +104,30 @@ final class ChangeJournal implements ChangeTracker.Listener {
     }
 
     private void add(Key key) {
-        Long former = numbers.get(key);
-        if (former != null && former > told) {
+        if (!untold.add(key)) {
             return;
         }
-        numbers.put(key, ++last);
-        entries.put(last, new Entry(key, clock.wallMillis()));
+        last++;
+        entries.add(new Entry(key, clock.wallMillis()));
         keptBytes += ENTRY_BYTES + key.bytes().length;
-        while (entries.size() > MOST_CHANGES || keptBytes > MOST_KEPT_BYTES) {
-            Map.Entry<Long, Entry> oldest = entries.pollFirstEntry();
-            forgotten = oldest.getKey();
-            keptBytes -= ENTRY_BYTES + oldest.getValue().key().bytes().length;
-            numbers.remove(oldest.getValue().key(), forgotten);
+        while (last - forgotten > MOST_CHANGES || keptBytes > MOST_KEPT_BYTES) {
+            markTold(forgotten + 1);
+            keptBytes -= ENTRY_BYTES + entry(++forgotten).key().bytes().length;
+        }
+        int kept = (int) (last - forgotten);
+        if (entries.size() - kept > kept / 8) {
+            entries.subList(0, entries.size() - kept).clear();
+        }
+    }
+
+    private Entry entry(long number) {
+        return entries.get(entries.size() - 1 - (int) (last - number));
+    }
+
+    /** The keys of the entries up to this number get a new entry when they change again. */
+    private void markTold(long number) {
+        while (told < number) {
+            untold.remove(entry(++told).key());
         }
     }
 
@@ -125,29 +138,21 @@ final class ChangeJournal implements ChangeTracker.Listener {
         }
         if (journal != id || number < forgotten || number > last) {
             // Who goes on from here is told of all that changes from now on, also of what is in the journal already.
-            told = last;
+            markTold(last);
             return new ClientReply.ChangedKeys(id, last, toldUntil(clock.wallMillis()), false, List.of());
         }
         List<Key> keys = new ArrayList<>();
         long reached = number;
         int bytes = 0;
-        for (Map.Entry<Long, Entry> entry : entries.tailMap(number, false).entrySet()) {
-            if (keys.size() == most || bytes > MOST_BYTES) {
-                break;
-            }
-            Key key = entry.getValue().key();
+        while (reached < last && keys.size() < most && bytes <= MOST_BYTES) {
+            Key key = entry(++reached).key();
             keys.add(key);
             bytes += key.bytes().length;
-            reached = entry.getKey();
         }
-        told = Math.max(told, reached);
-        Map.Entry<Long, Entry> next = entries.higherEntry(reached);
-        return new ClientReply.ChangedKeys(
-                id,
-                reached,
-                toldUntil(next == null ? clock.wallMillis() : next.getValue().atMillis()),
-                true,
-                keys);
+        markTold(reached);
+        long heardMillis =
+                reached == last ? clock.wallMillis() : entry(reached + 1).atMillis();
+        return new ClientReply.ChangedKeys(id, reached, toldUntil(heardMillis), true, keys);
     }
 
     private long toldUntil(long heardMillis) {

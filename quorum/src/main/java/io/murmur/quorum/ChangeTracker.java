@@ -84,7 +84,7 @@ public final class ChangeTracker {
     private final Set<String> caches = new TreeSet<>();
     private final Map<Source, Stream> streams = new LinkedHashMap<>();
     private final List<Runnable> waiting = new ArrayList<>();
-    private final Map<Key, Reports> reports = new LinkedHashMap<>();
+    private final Map<Key, KeyReports> reports = new LinkedHashMap<>();
     private final Set<String> cleared = new LinkedHashSet<>();
     private final Map<PlanKey, ReplicaPlan> plans = new HashMap<>();
     private long plannedEpoch;
@@ -120,21 +120,6 @@ public final class ChangeTracker {
         Stream(TrackingMessage.Changes first) {
             id = first.stream();
             shards = first.shards();
-        }
-    }
-
-    /** Which version of a key each owner has reported lately. */
-    private static final class Reports {
-        private final Map<NodeId, Version> versions = new HashMap<>(4);
-        private final long sinceNanos;
-        private @Nullable Version told;
-
-        Reports(long sinceNanos) {
-            this.sinceNanos = sinceNanos;
-        }
-
-        boolean isNews(Version version) {
-            return told == null || version.isAfter(told);
         }
     }
 
@@ -311,15 +296,24 @@ public final class ChangeTracker {
     private void take(NodeId from, List<Change> changes) {
         List<Change> told = new ArrayList<>();
         for (Change change : changes) {
-            Reports known = reports.computeIfAbsent(change.key(), none -> new Reports(clock.monotonicNanos()));
-            known.versions.merge(from, change.version(), (one, other) -> one.isAfter(other) ? one : other);
-            Version news = news(change.key(), known);
+            KeyReports known = reportsOf(change.key());
+            known.add(from, change.version());
+            Version news = known.newestUntold() == null ? null : news(change.key(), known);
             if (news != null) {
                 known.told = news;
                 told.add(new Change(change.key(), news));
             }
         }
         tell(told);
+    }
+
+    private KeyReports reportsOf(Key key) {
+        KeyReports known = reports.get(key);
+        if (known == null) {
+            known = new KeyReports(clock.monotonicNanos());
+            reports.put(key, known);
+        }
+        return known;
     }
 
     private void tell(List<Change> all) {
@@ -337,7 +331,7 @@ public final class ChangeTracker {
     }
 
     /** Returns the newest version that no read can miss; null when it has been told. */
-    private @Nullable Version news(Key key, Reports known) {
+    private @Nullable Version news(Key key, KeyReports known) {
         CacheSettings cache = settings.getToClear(ClearMark.cacheOf(key.cache()));
         Ring ring = rings.get();
         if (cache == null || ring == null) {
@@ -346,7 +340,8 @@ public final class ChangeTracker {
         ReplicaPlan plan = plan(ring, ring.partitionOf(key.slot()), cache.replicas());
         QuorumRule read = plan.requirement(isForFollowers ? Level.QUORUM : cache.readLevel());
         Version news = null;
-        for (Version version : known.versions.values()) {
+        for (int i = 0; i < known.size(); i++) {
+            Version version = known.version(i);
             if (known.isNews(version)
                     && (news == null || version.isAfter(news))
                     && !read.isMetBy(withoutIt(known, version, plan), plan)) {
@@ -357,13 +352,11 @@ public final class ChangeTracker {
     }
 
     /** Returns the owners that may not hold a version yet, and can be read from. */
-    private int withoutIt(Reports known, Version version, ReplicaPlan plan) {
+    private int withoutIt(KeyReports known, Version version, ReplicaPlan plan) {
         int places = 0;
         for (int place = 0; place < plan.size(); place++) {
             NodeId owner = plan.owners.get(place);
-            Version reported = known.versions.get(owner);
-            boolean isHeard = !isOpen || streams.containsKey(new Source(owner, 0));
-            if (isHeard && (reported == null || version.isAfter(reported))) {
+            if (!known.holds(owner, version) && (!isOpen || streams.containsKey(new Source(owner, 0)))) {
                 places |= 1 << place;
             }
         }
@@ -398,7 +391,7 @@ public final class ChangeTracker {
                 listener.cleared(ClearMark.cacheOf(write.key().cache()));
                 continue;
             }
-            Reports known = reports.computeIfAbsent(write.key(), none -> new Reports(clock.monotonicNanos()));
+            KeyReports known = reportsOf(write.key());
             if (known.isNews(write.version()) && !mayBeMissed(write)) {
                 known.told = write.version();
                 told.add(new Change(write.key(), write.version()));
@@ -452,18 +445,18 @@ public final class ChangeTracker {
     /** Tells of what some owners have had for long, and forgets what has been told. */
     private void settle(long now) {
         List<Change> settled = new ArrayList<>();
-        Iterator<Map.Entry<Key, Reports>> eldest = reports.entrySet().iterator();
+        Iterator<Map.Entry<Key, KeyReports>> eldest = reports.entrySet().iterator();
         while (eldest.hasNext()) {
-            Map.Entry<Key, Reports> entry = eldest.next();
-            Reports known = entry.getValue();
+            Map.Entry<Key, KeyReports> entry = eldest.next();
+            KeyReports known = entry.getValue();
             if (now - known.sinceNanos < SETTLING.toNanos()) {
                 break;
             }
             eldest.remove();
-            known.versions.values().stream()
-                    .filter(known::isNews)
-                    .max(Version::compareTo)
-                    .ifPresent(newest -> settled.add(new Change(entry.getKey(), newest)));
+            Version newest = known.newestUntold();
+            if (newest != null) {
+                settled.add(new Change(entry.getKey(), newest));
+            }
         }
         tell(settled);
     }

@@ -101,6 +101,24 @@ class ChangeJournalTest {
                 .isEqualTo(Key.of("cache", "key-1"));
     }
 
+    /** The journal turns over twice, and the second time it forgets what nobody was told. */
+    @Test
+    void aKeyThatWasForgottenIsToldWhenItChangesAgain() {
+        for (int i = 0; i < ChangeJournal.MOST_CHANGES; i++) {
+            change(Key.of("cache", "told-" + i));
+            assertThat(ask().keys()).containsExactly(Key.of("cache", "told-" + i));
+        }
+        change(A);
+        for (int i = 0; i < ChangeJournal.MOST_CHANGES; i++) {
+            change(Key.of("cache", "untold-" + i));
+        }
+        long end = last.number() + 1 + ChangeJournal.MOST_CHANGES;
+
+        change(A);
+
+        assertThat(journal.since(last.journal(), end, 10).keys()).containsExactly(A);
+    }
+
     /** What is not told yet has not been missed only up to when it was heard of. */
     @Test
     void nothingIsMissedThatWasWrittenWellBeforeTheFirstChangeThatIsNotTold() {
