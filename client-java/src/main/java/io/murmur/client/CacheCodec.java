@@ -10,6 +10,7 @@ import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientReply.Result;
 import io.murmur.kernel.message.Failure.Effect;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,13 @@ final class CacheCodec<K, V> {
             return one;
         }
         throw unexpected(reply);
+    }
+
+    static List<CacheDescription> caches(ClientReply reply, PendingCall call) {
+        if (reply instanceof ClientReply.CachesReply listed) {
+            return listed.caches().stream().map(CacheDescription::of).toList();
+        }
+        throw unexpected(succeeded(one(reply).result(), null, call));
     }
 
     static Result succeeded(Result result, @Nullable CallTrace trace, PendingCall call) {

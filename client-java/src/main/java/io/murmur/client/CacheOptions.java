@@ -1,5 +1,6 @@
 package io.murmur.client;
 
+import io.murmur.kernel.CacheSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,8 @@ public final class CacheOptions {
     /** Nothing said. */
     public static final CacheOptions DEFAULT = new CacheOptions(Map.of());
 
+    private static final String NONE = "none";
+
     private final Map<String, String> said;
 
     private CacheOptions(Map<String, String> said) {
@@ -25,12 +28,19 @@ public final class CacheOptions {
         return new CacheOptions(Map.copyOf(all));
     }
 
-    /** Returns the same for values that expire so long after they were written, if their call says nothing else; at least 1 ms. */
+    /** Returns the same for values that expire so long after they were written, if their call says nothing else; from 1 ms to 36,525 days. */
     public CacheOptions withTimeToLive(Duration timeToLive) {
-        if (timeToLive.toMillis() < 1) {
-            throw new IllegalArgumentException("a time to live is at least 1 ms, not " + timeToLive);
+        if (timeToLive.compareTo(Duration.ofMillis(1)) < 0
+                || timeToLive.compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
+            throw new IllegalArgumentException("a cache's time to live is from 1 ms to "
+                    + CacheSettings.MAX_TIME_TO_LIVE.toDays() + " days, not " + timeToLive);
         }
         return with("ttl", timeToLive.toMillis() + "ms");
+    }
+
+    /** Returns the same for a cache without a time to live. Values that are there keep theirs. */
+    public CacheOptions withoutTimeToLive() {
+        return with("ttl", NONE);
     }
 
     /** Returns the same for a cache of which each node holds so many bytes at most: past that values are evicted. */
@@ -41,6 +51,16 @@ public final class CacheOptions {
     /** Returns the same for a cache of which each node holds so many values at most: past that values are evicted. */
     public CacheOptions withMaxEntries(long entries) {
         return with("max-entries", Long.toString(atLeastOne(entries)));
+    }
+
+    /** Returns the same for a cache without a bound on its bytes. */
+    public CacheOptions withoutMaxBytes() {
+        return with("max-bytes", NONE);
+    }
+
+    /** Returns the same for a cache without a bound on its number of values. */
+    public CacheOptions withoutMaxEntries() {
+        return with("max-entries", NONE);
     }
 
     /** Choice of the values that go when a cache is past its bounds. */
@@ -60,7 +80,7 @@ public final class CacheOptions {
 
     /** Returns the same for a cache that refuses writes past its bounds, and evicts nothing. */
     public CacheOptions withoutEviction() {
-        return with("eviction", "none");
+        return with("eviction", NONE);
     }
 
     /** Returns the same for so many copies of each value in each region; fixed when a cache is made, and at most what the cluster was made with. */

@@ -35,7 +35,7 @@ public final class ConsistencyLevel {
     /** The same for the wire. */
     final Level level;
 
-    private ConsistencyLevel(Level level) {
+    ConsistencyLevel(Level level) {
         this.level = level;
     }
 

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -104,6 +105,28 @@ public final class MurmurClient implements AutoCloseable {
     /** Drops a cache with all that it holds, and tells whether there was one. Those of the nodes' configuration cannot be dropped. */
     public CompletableFuture<Boolean> dropCache(String name) {
         return manage(Action.DROP, name, CacheOptions.DEFAULT);
+    }
+
+    /** Asks a node for all caches with their settings, those of the nodes' configuration first. */
+    public CompletableFuture<List<CacheDescription>> listCaches() {
+        PendingCall call = new PendingCall(
+                null,
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.ManageCache(id, epoch, deadline, Action.LIST, "default", List.of()),
+                false,
+                false,
+                clock.monotonicNanos() + callTimeout.toNanos());
+        router.submit(call);
+        return call.reply.thenApply(reply -> CacheCodec.caches(reply, call));
+    }
+
+    /** Asks a node for the settings of a cache; empty when there is none of this name. */
+    public CompletableFuture<Optional<CacheDescription>> describeCache(String name) {
+        String checked = checkedName(name);
+        return listCaches()
+                .thenApply(all -> all.stream()
+                        .filter(cache -> cache.name().equals(checked))
+                        .findFirst());
     }
 
     private CompletableFuture<Boolean> manage(Action action, String name, CacheOptions options) {

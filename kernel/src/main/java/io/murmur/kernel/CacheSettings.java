@@ -28,6 +28,9 @@ public record CacheSettings(
 
     public static final int MAX_NAME_LENGTH = 64;
 
+    /** The longest time to live that a cache can be given: a hundred years. A ring on disk may hold a longer one, so the constructor takes it. */
+    public static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(36_525);
+
     /** Without a bound, and without events. */
     public CacheSettings(
             String name,

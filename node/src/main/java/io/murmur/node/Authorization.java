@@ -59,6 +59,8 @@ sealed interface Authorization {
             case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Right.READ), user);
             case ClientRequest.GetChanges changes ->
                 single(changes, Key.of(changes.cache(), ""), List.of(Right.READ), user);
+            // The ring, which every user gets, has the settings of caches as well.
+            case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALL;
             case ClientRequest.ManageCache manage ->
                 single(manage, Key.of(manage.cache(), ""), List.of(Right.ADMIN), user);
             case ClientRequest.Change change -> single(change, change.key(), rights(change.operation()), user);

@@ -68,6 +68,11 @@ public final class CacheAdmin {
         this.loop = loop;
     }
 
+    /** Returns the caches that can be used, those of the configuration first. */
+    CompletableFuture<List<CacheSettings>> list() {
+        return withRing(ring -> CompletableFuture.completedFuture(List.copyOf(caches.all())));
+    }
+
     /**
      * Makes a cache. Without effect when it is there already with the same settings, so that it can be asked for twice.
      *
@@ -95,7 +100,7 @@ public final class CacheAdmin {
     public CompletableFuture<CacheSettings> set(String name, List<String> said) {
         return withRing(ring -> {
             CacheSettings former = caches.get(name);
-            if (former == null) {
+            if (former == null || name.equals(Caches.FUNCTIONS)) {
                 return unknown(name);
             }
             CacheSettings wanted = CacheWords.over(former, said, ring.replicas());

@@ -61,14 +61,22 @@ final class ClientRequests implements Receiver {
             });
             return;
         }
-        CompletableFuture<?> done = switch (manage.action()) {
-            case CREATE -> caches.create(manage.cache(), manage.settings());
-            case SET -> caches.set(manage.cache(), manage.settings());
-            case DROP -> caches.drop(manage.cache());
+        CompletableFuture<ClientReply> done = switch (manage.action()) {
+            case CREATE -> replyTo(manage, caches.create(manage.cache(), manage.settings()));
+            case SET -> replyTo(manage, caches.set(manage.cache(), manage.settings()));
+            case DROP -> replyTo(manage, caches.drop(manage.cache()));
+            case LIST ->
+                caches.list()
+                        .handle((all, failure) -> failure == null
+                                ? new ClientReply.CachesReply(manage.id(), 0, all)
+                                : new ClientReply.One(manage.id(), 0, result(manage, failure)));
         };
-        done.whenCompleteAsync(
-                (ignored, failure) -> reply.accept(new ClientReply.One(request.id(), 0, result(manage, failure))),
-                home);
+        done.thenAcceptAsync(reply, home);
+    }
+
+    private static CompletableFuture<ClientReply> replyTo(
+            ClientRequest.ManageCache manage, CompletableFuture<?> change) {
+        return change.handle((ignored, failure) -> new ClientReply.One(manage.id(), 0, result(manage, failure)));
     }
 
     private static ClientReply.Result result(ClientRequest.ManageCache manage, @Nullable Throwable failure) {

@@ -13,6 +13,7 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.SecretHash;
 import io.murmur.node.security.User;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,12 +67,21 @@ class AuthorizationTest {
 
     @Test
     void whoeverMakesOrDropsACacheAdministersIt() {
-        for (ClientRequest.ManageCache.Action action : ClientRequest.ManageCache.Action.values()) {
+        for (ClientRequest.ManageCache.Action action :
+                EnumSet.complementOf(EnumSet.of(ClientRequest.ManageCache.Action.LIST))) {
             assertThat(Authorization.of(new ClientRequest.ManageCache(1, 1, 0, action, "own", List.of()), USER))
                     .isEqualTo(Authorization.ALL);
             assertThat(Authorization.of(new ClientRequest.ManageCache(1, 1, 0, action, "writable", List.of()), USER))
                     .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
         }
+    }
+
+    @Test
+    void everyUserMayListTheCaches() {
+        ClientRequest list =
+                new ClientRequest.ManageCache(1, 1, 0, ClientRequest.ManageCache.Action.LIST, "another", List.of());
+
+        assertThat(Authorization.of(list, USER)).isEqualTo(Authorization.ALL);
     }
 
     private static Authorization change(String cache, AtomicOperation operation) {

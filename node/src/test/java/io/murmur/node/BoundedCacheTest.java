@@ -48,6 +48,7 @@ class BoundedCacheTest {
     void whatWasWrittenLongAgoGoesOnAllNodes() throws Exception {
         try (TestCluster cluster = started(CacheOptions.DEFAULT.withMaxEntries(BUDGET));
                 MurmurClient client = cluster.client()) {
+            long begunMillis = System.currentTimeMillis();
             BlockingCache<String, String> cache = TestCluster.strings(client);
             for (int key = 0; key < WRITTEN; key++) {
                 cache.put("key-" + key, "value", QUORUM);
@@ -68,6 +69,19 @@ class BoundedCacheTest {
             assertThat(type(cluster.node("a"), "list"))
                     .containsPattern(
                             "default +3 +[0-9]+ +[0-9.]+ % +[0-9.]+ % +[0-9.]+ % +[0-9]+ +[0-9.]+ KiB +[0-9.]+ % +lfu +[0-9]+");
+            String evicting = NODES.stream()
+                    .filter(node -> use(cluster, node).evicted() > 0)
+                    .findFirst()
+                    .orElseThrow();
+            long evicted = use(cluster, evicting).evicted();
+            assertThat(metric(cluster.node(evicting), "murmur_cache_evicted_total", "default"))
+                    .isBetween(evicted, use(cluster, evicting).evicted());
+            // A client's versions go by its estimate of the nodes' clock, which may be a little behind.
+            assertThat(use(cluster, evicting).evictedAgeMillis())
+                    .isBetween(2L, System.currentTimeMillis() - begunMillis + 1_000);
+            assertThat(metric(cluster.node(evicting), "murmur_cache_evicted_age_seconds", "default"))
+                    .isBetween(0L, (System.currentTimeMillis() - begunMillis) / 1_000 + 1);
+            assertThat(type(cluster.node(evicting), "show", "default")).containsPattern("age of those +[0-9]+ s");
             cache.put("key-0", "new", QUORUM);
             assertThat(cache.get("key-0", QUORUM)).contains("new");
         }
@@ -86,6 +100,9 @@ class BoundedCacheTest {
             });
 
             assertThat(cache.get("key-1", QUORUM)).contains("value");
+            Await.until("a has measured the cache", () -> use(cluster, "a").entries() > 25);
+            assertThat(type(cluster.node("a"), "set", "default", "--max-entries", "25"))
+                    .endsWith("the node holds more than that, and refuses writes until enough is deleted\n");
             for (int key = 1; key < written[0]; key++) {
                 cache.delete("key-" + key, QUORUM);
             }
@@ -140,6 +157,11 @@ class BoundedCacheTest {
             assertThat(redis.say("CONFIG SET maxmemory 100b")).isEqualTo("OK");
             Await.until("all have gone that may", () -> IntStream.range(40, 120).noneMatch(isThere));
             Await.until("a has seen that", () -> use(cluster, "a").entries() == 40);
+            assertThat(metric(cluster.node("a"), "murmur_cache_entries", "default"))
+                    .isEqualTo(40);
+            // Each has 48 bytes beside its key and its value; ten of the keys have one digit.
+            assertThat(metric(cluster.node("a"), "murmur_cache_bytes", "default"))
+                    .isEqualTo(40 * (48 + "key-10".length() + "value".length()) - 10);
             assertThat(redis.say("SET more value")).startsWith("(error) OOM cache 'default' is full");
             assertThat(IntStream.range(0, 40).filter(isThere)).hasSize(40);
         }
@@ -222,15 +244,30 @@ class BoundedCacheTest {
             assertThat(info(redis, "keyspace_hits")).isEqualTo(hitsBefore + 2);
             assertThat(info(redis, "expired_keys")).isEqualTo(1);
             assertThat(type(node, "show", "sessions")).containsPattern("hits +33.3 %");
-            try (InputStream metrics = URI.create("http://127.0.0.1:" + node.httpPort() + "/metrics")
-                    .toURL()
-                    .openStream()) {
-                assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
-                        .contains(
-                                "murmur_cache_hits_total{cache=\"sessions\"} 1",
-                                "murmur_cache_expired_total{cache=\"sessions\"} 1",
-                                "murmur_cache_forecast_twice_hits_total{cache=\"sessions\"} ");
-            }
+
+            assertThat(redis.say("CONFIG RESETSTAT")).isEqualTo("OK");
+            assertThat(redis.say("INFO stats"))
+                    .contains("keyspace_hits:0\r", "keyspace_misses:0\r", "expired_keys:0\r", "evicted_keys:0\r");
+            redis.say("GET kept");
+            assertThat(redis.say("INFO stats"))
+                    .contains("keyspace_hits:1\r", "murmur_cache_stats_sessions:hits=1,misses=0,expired=0,evicted=0");
+
+            assertThat(metric(node, "murmur_cache_hits_total", "sessions")).isEqualTo(2);
+            assertThat(metric(node, "murmur_cache_misses_total", "sessions")).isEqualTo(2);
+            assertThat(metric(node, "murmur_cache_expired_total", "sessions")).isEqualTo(1);
+            assertThat(metric(node, "murmur_cache_forecast_twice_hits_total", "sessions"))
+                    .isBetween(0L, 4L);
+        }
+    }
+
+    private static long metric(Node node, String name, String cache) throws IOException {
+        try (InputStream metrics = URI.create("http://127.0.0.1:" + node.httpPort() + "/metrics")
+                .toURL()
+                .openStream()) {
+            Matcher line = Pattern.compile(Pattern.quote(name + "{cache=\"" + cache + "\"} ") + "(\\d+)\n")
+                    .matcher(new String(metrics.readAllBytes(), StandardCharsets.UTF_8));
+            assertThat(line.find()).as(name).isTrue();
+            return Long.parseLong(line.group(1));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.BlockingCache;
+import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
@@ -21,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +157,45 @@ class MadeCachesTest {
                     .hasMessageContaining("already, with other settings");
             client.changeCache("orders", CacheOptions.DEFAULT.withMaxEntries(5)).join();
             assertThat(known("b", "orders").budget().maxEntries()).isEqualTo(5);
+
+            assertThat(client.listCaches().join())
+                    .extracting(CacheDescription::name)
+                    .containsExactly("few", "default", "orders");
+            assertThat(client.describeCache("none").join()).isEmpty();
+            assertThat(client.describeCache("orders").join())
+                    .contains(new CacheDescription(
+                            "orders",
+                            2,
+                            ConsistencyLevel.ONE,
+                            ConsistencyLevel.LOCAL_QUORUM,
+                            Optional.of(Duration.ofMinutes(5)),
+                            OptionalLong.empty(),
+                            OptionalLong.of(5),
+                            Optional.of(CacheOptions.Eviction.LFU)));
+
+            Duration longest = Duration.ofDays(36_525);
+            assertThatThrownBy(() -> options.withTimeToLive(longest.plusMillis(1)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessage("a cache's time to live is from 1 ms to 36525 days, not PT876600H0.001S");
+            client.changeCache(
+                            "orders",
+                            CacheOptions.DEFAULT
+                                    .withTimeToLive(longest)
+                                    .withMaxBytes(4096)
+                                    .withoutMaxEntries()
+                                    .withoutEviction())
+                    .join();
+            assertThat(client.describeCache("orders").join().orElseThrow())
+                    .returns(Optional.of(longest), CacheDescription::timeToLive)
+                    .returns(OptionalLong.of(4096), CacheDescription::maxBytes)
+                    .returns(OptionalLong.empty(), CacheDescription::maxEntries)
+                    .returns(Optional.empty(), CacheDescription::eviction);
+            client.changeCache(
+                            "orders", CacheOptions.DEFAULT.withoutTimeToLive().withoutMaxBytes())
+                    .join();
+            assertThat(client.describeCache("orders").join().orElseThrow())
+                    .returns(Optional.empty(), CacheDescription::timeToLive)
+                    .returns(OptionalLong.empty(), CacheDescription::maxBytes);
         }
     }
 
@@ -168,6 +210,11 @@ class MadeCachesTest {
 
             assertThat(run("cache", "clear", "default", "--prefix", "user:42:")).isEqualTo("0: 50 keys deleted\n");
 
+            assertThat(run("cache", "clear", "murmur.functions", "--prefix", ""))
+                    .doesNotStartWith("0")
+                    .contains("there is no cache 'murmur.functions'");
+            assertThat(run("cache", "set", "murmur.functions", "--ttl", "1m"))
+                    .contains("there is no cache 'murmur.functions'");
             assertThat(cache.get("user:42:7", QUORUM)).isEmpty();
             assertThat(cache.get("user:43:7", QUORUM)).contains("value");
             assertThat(run("cache", "clear", "default")).isEqualTo("0: cache 'default' is cleared\n");
@@ -218,7 +265,7 @@ class MadeCachesTest {
             value = {
                 "create few | there is a cache 'few' already, with other settings",
                 "create many --replicas 4 | 1 to 3",
-                "create many --ttl soon | 'soon'",
+                "create many --ttl 999999999999d | ttl of cache 'many' is '999999999999d': it must be from 1ms to 36525d, or none",
                 "create a/b | 1 to 64 of a-z A-Z 0-9 . _ - are needed",
                 "create many --eviction fifo | eviction is lfu, lru, ttl or none",
                 "set none --ttl 1m | there is no cache 'none'",

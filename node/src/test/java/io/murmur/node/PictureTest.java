@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,9 +38,15 @@ class PictureTest {
     @BeforeAll
     static void start() throws Exception {
         browser = Browser.start();
-        cluster = TestCluster.started(folder, "a", "b", "c");
+        List<String> nodes = List.of("a", "b", "c");
+        cluster = new TestCluster(folder, nodes, Map.of("max-bytes", "1MiB"));
+        for (String node : nodes) {
+            cluster.start(node);
+        }
+        cluster.awaitConnected();
         try (MurmurClient client = cluster.client()) {
             TestCluster.strings(client).put("user:17", "Ada", CallOptions.at(ConsistencyLevel.ALL));
+            TestCluster.strings(client).put("an-eighth", "x".repeat(128 << 10), CallOptions.at(ConsistencyLevel.ALL));
         }
     }
 
@@ -174,6 +181,9 @@ class PictureTest {
     void theCachesAreShownWithTheirUse() {
         browser.awaitText("#caches th", "default");
         assertThat(browser.count("#caches td")).isEqualTo(6);
+        browser.await(
+                "the cache fills an eighth of the node's budget",
+                "Math.abs(parseFloat(document.querySelectorAll('#caches td')[3].textContent) - 12.5) < 2");
     }
 
     @Test

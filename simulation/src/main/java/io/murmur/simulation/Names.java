@@ -111,6 +111,7 @@ final class Names {
             case ClientReply.One one -> of(one.result());
             case ClientReply.Many many -> of(many.results());
             case ClientReply.RingReply ringIs -> ringIs.ring().toString();
+            case ClientReply.CachesReply listed -> listed.caches().size() + " caches";
         };
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.kernel.message;
 
+import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
@@ -35,6 +36,9 @@ public sealed interface ClientReply extends Message.Reply {
      * @param wallMillis what its clock says, in milliseconds since the Unix epoch: clients give their writes versions by it
      */
     record RingReply(long id, long epoch, Ring ring, long wallMillis) implements ClientReply {}
+
+    /** The caches that can be used, as the node knows them: those of its configuration, and those made while the cluster runs. */
+    record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}
 
     /**
      * A read is done.

@@ -198,7 +198,9 @@ public sealed interface ClientRequest extends Message.Request {
 
     /**
      * Makes a cache, gives it other settings, or drops it, in the whole cluster. The answer is one {@link ClientReply.Changed}, or a failure.
+     * {@link Action#LIST} changes nothing, and is answered with a {@link ClientReply.CachesReply}.
      *
+     * @param cache not looked at for {@link Action#LIST}
      * @param settings in the words of the nodes' configuration, as {@code ttl=30m}; at most {@link #MAX_SETTINGS}
      */
     record ManageCache(long id, long epoch, long deadlineNanos, Action action, String cache, List<String> settings)
@@ -208,7 +210,8 @@ public sealed interface ClientRequest extends Message.Request {
         public enum Action {
             CREATE,
             SET,
-            DROP
+            DROP,
+            LIST
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Codec of the caches that a ring has. */
+/** Codec of the caches that a ring has, or that a client is told of. */
 final class CacheSettingsCodec {
 
     /** The code of each is its place here: append, never reorder. */
@@ -55,7 +55,7 @@ final class CacheSettingsCodec {
         return ring.with(caches, closed);
     }
 
-    private static void write(WireWriter out, CacheSettings cache) {
+    static void write(WireWriter out, CacheSettings cache) {
         CellCodec.writeCache(out, cache.name());
         out.writeCount(cache.replicas(), Ring.MAX_REPLICAS);
         FieldCodec.writeLevel(out, cache.readLevel());
@@ -74,7 +74,7 @@ final class CacheSettingsCodec {
         }
     }
 
-    private static CacheSettings read(WireReader in) {
+    static CacheSettings read(WireReader in) {
         try {
             String name = CellCodec.readCache(in);
             int replicas = in.readCount(Ring.MAX_REPLICAS);

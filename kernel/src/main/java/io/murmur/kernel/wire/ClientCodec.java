@@ -27,9 +27,13 @@ final class ClientCodec {
     private static final int MANY = 21;
     private static final int RING_IS = 22;
     private static final int GET_CHANGES = 23;
+    private static final int CACHES = 24;
+
+    /** Caches in one reply: far more than a ring and a configuration have together. */
+    private static final int MAX_LISTED = 1 << 16;
 
     /** An action's code is its place here: append, never reorder. */
-    private static final List<Action> ACTIONS = List.of(Action.CREATE, Action.SET, Action.DROP);
+    private static final List<Action> ACTIONS = List.of(Action.CREATE, Action.SET, Action.DROP, Action.LIST);
 
     private ClientCodec() {}
 
@@ -46,7 +50,7 @@ final class ClientCodec {
     }
 
     static boolean isReply(int type) {
-        return type >= ONE && type <= RING_IS;
+        return (type >= ONE && type <= RING_IS) || type == CACHES;
     }
 
     static void write(WireWriter out, ClientRequest request, HeaderCodec header) {
@@ -143,6 +147,10 @@ final class ClientCodec {
             HeaderCodec.writeReply(out, RING_IS, m);
             RingCodec.writeRing(out, m.ring());
             out.writeVarint(m.wallMillis());
+        } else if (reply instanceof ClientReply.CachesReply m) {
+            HeaderCodec.writeReply(out, CACHES, m);
+            out.writeCount(m.caches().size(), MAX_LISTED);
+            m.caches().forEach(cache -> CacheSettingsCodec.write(out, cache));
         } else {
             throw new IllegalStateException("unexpected: " + reply);
         }
@@ -258,6 +266,8 @@ final class ClientCodec {
                 yield new ClientReply.Many(id, epoch, List.copyOf(results));
             }
             case RING_IS -> new ClientReply.RingReply(id, epoch, RingCodec.readRing(in), in.readVarint());
+            case CACHES ->
+                new ClientReply.CachesReply(id, epoch, FieldCodec.readList(in, MAX_LISTED, CacheSettingsCodec::read));
             default -> throw new MalformedException("not a reply: " + type);
         };
     }

@@ -213,6 +213,10 @@ final class Messages {
                 ClientReply.RingReply.class,
                 Combinators.combine(longs(), longs(), rings(), longs()).as(ClientReply.RingReply::new));
         kinds.put(
+                ClientReply.CachesReply.class,
+                Combinators.combine(longs(), longs(), caches().list().ofMaxSize(3))
+                        .as(ClientReply.CachesReply::new));
+        kinds.put(
                 PeerRequest.Write.class,
                 Combinators.combine(longs(), longs(), deadlines(), keys(), cells(), origins())
                         .as((id, epoch, deadline, key, cell, origin) -> new PeerRequest.Write(

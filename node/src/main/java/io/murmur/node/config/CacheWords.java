@@ -2,6 +2,7 @@ package io.murmur.node.config;
 
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Caches;
 import io.murmur.kernel.Durability;
 import io.murmur.kernel.KeyEvent;
 import io.murmur.kernel.Level;
@@ -16,6 +17,9 @@ public final class CacheWords {
     /** Takes a time to live or a bound away. */
     private static final String NONE = "none";
 
+    /** As for the {@code max-bytes} of a node. */
+    private static final long MAX_BYTES = 1L << 50;
+
     private CacheWords() {}
 
     /**
@@ -26,6 +30,10 @@ public final class CacheWords {
      * @throws IllegalArgumentException that says what is allowed
      */
     public static CacheSettings cache(String name, List<String> said, int replicasOfRing) {
+        if (name.equals(Caches.FUNCTIONS)) {
+            throw new IllegalArgumentException(
+                    "the name '" + name + "' is reserved for Redis' functions; choose another");
+        }
         CacheSettings usual =
                 new CacheSettings(name, replicasOfRing, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
         return over(usual, said, replicasOfRing);
@@ -87,7 +95,7 @@ public final class CacheWords {
                 case "read" -> read = Level.parse(value);
                 case "write" -> write = Level.parse(value);
                 case "durability" -> durability = durability(value);
-                case "ttl" -> timeToLive = isNone ? null : Setting.duration(value);
+                case "ttl" -> timeToLive = isNone ? null : timeToLive(value);
                 case "max-bytes" -> maxBytes = isNone ? Long.MAX_VALUE : maxBytes(value);
                 case "max-entries" -> maxEntries = isNone ? Long.MAX_VALUE : Setting.number(value, 1, 1L << 40);
                 case "eviction" -> eviction = eviction(value);
@@ -105,10 +113,27 @@ public final class CacheWords {
         }
     }
 
+    private static Duration timeToLive(String text) {
+        String allowed = "it must be from 1ms to " + CacheSettings.MAX_TIME_TO_LIVE.toDays() + "d, or none";
+        Duration time;
+        try {
+            time = Setting.duration(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + "; " + allowed, e);
+        }
+        if (time.isZero() || time.compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
+            throw new IllegalArgumentException(allowed);
+        }
+        return time;
+    }
+
     private static long maxBytes(String text) {
         long bytes = Setting.bytes(text);
         if (bytes < 1) {
             throw new IllegalArgumentException("max-bytes must be at least 1B; leave it out for no bound");
+        }
+        if (bytes > MAX_BYTES) {
+            throw new IllegalArgumentException("it must be from 1B to " + (MAX_BYTES >> 30) + "GiB, or none");
         }
         return bytes;
     }

@@ -122,7 +122,9 @@ public enum Setting {
     FREE_DISK_FLOOR("storage.free-disk-floor", "0.05", "writes are refused while less of the disk is free, 0 to 0.9");
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15})\\s*(B|KiB|MiB|GiB)?", Pattern.CASE_INSENSITIVE);
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)", Pattern.CASE_INSENSITIVE);
+
+    /** The Java client says a time to live in milliseconds, and the longest has 13 digits. */
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,13})\\s*(ms|s|m|h|d)", Pattern.CASE_INSENSITIVE);
 
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]{8,510}={0,2}");
 

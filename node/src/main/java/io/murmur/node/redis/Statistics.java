@@ -191,7 +191,7 @@ public final class Statistics {
         return malformed.sum();
     }
 
-    /** CONFIG RESETSTAT: from here on all is counted anew. */
+    /** Counts commands, errors, connections and bytes anew, for CONFIG RESETSTAT. */
     public void reset() {
         byCommand.values().forEach(OfCommand::reset);
         byCode.clear();

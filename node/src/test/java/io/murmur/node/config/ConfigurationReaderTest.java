@@ -186,7 +186,11 @@ class ConfigurationReaderTest {
             caches                    | a:durability=never | fsync or interval
             caches                    | a:colour=red  | there are replicas, read, write, durability, ttl
             caches                    | a:ttl=soon    | a duration is a number with
-            caches                    | a:ttl=0s      | must be positive
+            caches                    | a:ttl=0s      | from 1ms to 36525d, or none
+            caches                    | a:ttl=36526d  | ttl of cache 'a' is '36526d': it must be from 1ms to 36525d, or none
+            caches                    | a:ttl=99999999999999999999d | from 1ms to 36525d, or none
+            caches                    | a:max-bytes=999999999999999GiB | from 1B to 1048576GiB, or none
+            caches                    | murmur.functions | is reserved
             caches                    | a:max-entries=9:eviction=fifo | lfu, lru, ttl or none
             caches                    | a:max-entries=0 | from 1 to
             caches                    | a:max-bytes=0B | leave it out for no bound

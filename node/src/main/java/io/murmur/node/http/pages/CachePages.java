@@ -99,7 +99,7 @@ final class CachePages implements Pages {
         if (prefix == null) {
             return node.cacheAdmin().clear(asked.cache()).thenApply(ignored -> done(asked));
         }
-        RepairRequest.cache(node.caches(), asked.cache());
+        RepairRequest.requireListed(node.caches(), asked.cache());
         PrefixRemovals.@Nullable Removal begun =
                 removals.begin(asked.cache(), prefix.getBytes(StandardCharsets.UTF_8), node.ringOrRefusal());
         if (begun == null) {

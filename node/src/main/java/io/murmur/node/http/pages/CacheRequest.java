@@ -43,8 +43,8 @@ record CacheRequest(
         if (!asked.isObject()) {
             throw HttpRefusal.wrong("a change of a cache is an object, as " + EXAMPLE);
         }
-        Change change = change(asked.path("change").asText());
-        String cache = asked.path("cache").asText();
+        Change change = change(text(asked, "change"));
+        String cache = text(asked, "cache");
         if (!CacheSettings.isValidName(cache)) {
             throw HttpRefusal.wrong("\"cache\" is '" + cache + "': 1 to 64 of a-z A-Z 0-9 . _ - are needed");
         }
@@ -55,19 +55,33 @@ record CacheRequest(
             if (name.equals("change") || name.equals("cache")) {
                 continue;
             }
-            if (!field.getValue().isValueNode()) {
-                throw HttpRefusal.wrong("\"" + name + "\" is a text or a number");
-            }
             if (change == Change.CLEAR && name.equals("prefix")) {
-                prefix = field.getValue().asText();
+                prefix = text(asked, name);
             } else if (change == Change.CREATE || change == Change.SET) {
-                settings.add(name + "=" + field.getValue().asText());
+                settings.add(name + "=" + setting(name, field.getValue()));
             } else {
                 throw HttpRefusal.wrong("'" + asked.path("change").asText() + "' takes no \"" + name + "\""
                         + (change == Change.CLEAR ? "; it takes prefix" : ""));
             }
         }
         return new CacheRequest(change, cache, settings, prefix);
+    }
+
+    /** Returns the text of a field; empty when the field is missing. */
+    private static String text(JsonNode asked, String name) throws HttpRefusal {
+        JsonNode value = asked.path(name);
+        if (!value.isTextual() && !value.isMissingNode()) {
+            throw HttpRefusal.wrong("\"" + name + "\" is " + value + ": a text in quotes is needed");
+        }
+        return value.asText();
+    }
+
+    private static String setting(String name, JsonNode value) throws HttpRefusal {
+        if (!value.isTextual() && !value.isIntegralNumber()) {
+            throw HttpRefusal.wrong("\"" + name + "\" is " + value
+                    + ": a text or a whole number is needed; \"none\" takes a time to live or a bound away");
+        }
+        return value.asText();
     }
 
     private static Change change(String said) throws HttpRefusal {

@@ -89,6 +89,14 @@ final class RepairRequest {
         return cache;
     }
 
+    /** Refuses a name that is in no list of caches, as {@link Caches#FUNCTIONS}. */
+    static void requireListed(Caches caches, String name) throws HttpRefusal {
+        Set<String> names = caches.names();
+        if (!names.contains(name)) {
+            throw HttpRefusal.unknown(unknownCache(name, names));
+        }
+    }
+
     private static String unknownCache(String name, Set<String> caches) {
         return "there is no cache '" + name + "'; there are " + String.join(", ", new TreeSet<>(caches));
     }

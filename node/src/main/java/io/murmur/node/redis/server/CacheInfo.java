@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param user null without security
  * @param counts of what this node holds, by cache
  * @param uses through this node, by cache
+ * @param sinceReset counts since the last CONFIG RESETSTAT, by cache
  */
 record CacheInfo(
         Caches caches,
         CacheSettings own,
         @Nullable User user,
         Map<String, KeyCount> counts,
-        Map<String, CacheUse> uses) {
+        Map<String, CacheUse> uses,
+        Map<String, CacheCounts> sinceReset) {
 
     /** Returns the budget of the client's cache. */
     MemoryWords budget() {
@@ -48,13 +50,13 @@ record CacheInfo(
     }
 
     void addStats(Map<String, Object> lines) {
-        CacheUse all = uses.values().stream().reduce(CacheUse.NONE, CacheUse::plus);
+        CacheCounts all = sinceReset.values().stream().reduce(CacheCounts.NONE, CacheCounts::plus);
         lines.put("expired_keys", all.expired());
         lines.put("evicted_keys", all.evicted());
         lines.put("keyspace_hits", all.hits());
         lines.put("keyspace_misses", all.misses());
         for (CacheSettings cache : readable()) {
-            CacheUse use = uses.getOrDefault(cache.name(), CacheUse.NONE);
+            CacheCounts use = sinceReset.getOrDefault(cache.name(), CacheCounts.NONE);
             lines.put(
                     "murmur_cache_stats_" + cache.name(),
                     "hits=" + use.hits() + ",misses=" + use.misses() + ",expired=" + use.expired() + ",evicted="

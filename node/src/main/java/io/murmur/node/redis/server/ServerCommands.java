@@ -15,6 +15,7 @@ import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.Statistics;
 import io.murmur.node.redis.command.Glob;
+import io.murmur.quorum.CacheUse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +35,7 @@ public final class ServerCommands implements CommandGroup {
     private final Supplier<Clients> clients;
     private final Supplier<Statistics> statistics;
     private final CacheAdmin caches;
+    private final CountsBaseline baseline;
 
     /**
      * @param clients asked when a command comes
@@ -46,6 +48,7 @@ public final class ServerCommands implements CommandGroup {
         this.clients = clients;
         this.statistics = statistics;
         this.caches = caches;
+        this.baseline = new CountsBaseline(facts::uses);
     }
 
     @Override
@@ -115,10 +118,13 @@ public final class ServerCommands implements CommandGroup {
             sections.add(request.text(place).toLowerCase(Locale.ROOT));
         }
         ClientSession session = call.session();
+        CompletableFuture<Map<String, CacheUse>> inUse = facts.uses();
+        CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
         CompletableFuture<CacheInfo> ofCache = facts.keys()
-                .thenCombine(
-                        facts.uses(),
-                        (keys, uses) -> new CacheInfo(facts.caches(), session.cache(), session.user(), keys, uses));
+                .thenCompose(keys -> inUse.thenCombine(
+                        sinceReset,
+                        (uses, counts) ->
+                                new CacheInfo(facts.caches(), session.cache(), session.user(), keys, uses, counts)));
         ServerWords.when(
                 facts.pendingCalls()
                         .thenCombine(
@@ -234,6 +240,6 @@ public final class ServerCommands implements CommandGroup {
 
     private void resetStatistics(CommandCall call) {
         statistics.get().reset();
-        call.answer(Reply.OK);
+        ServerWords.when(baseline.reset(), call, ignored -> call.answer(Reply.OK));
     }
 }

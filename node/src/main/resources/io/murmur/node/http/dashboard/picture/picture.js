@@ -837,7 +837,8 @@ function drawSelfHealing() {
 
 function drawCaches() {
   const ratio = part => part === undefined ? "–" : percent(part);
-  const full = cache => Math.max(cache.bytes / (cache.maxBytes ?? Infinity), cache.entries / (cache.maxEntries ?? Infinity));
+  const full = cache => Math.max(cache.bytes / (cache.maxBytes ?? Infinity), cache.bytes / (cache.nodeMaxBytes ?? Infinity),
+    cache.entries / (cache.maxEntries ?? Infinity));
   show($("caches"), ...model.head.caches.map(cache => {
     const reads = cache.hits + cache.misses;
     const figures = [count(reads), reads === 0 ? "–" : percent(cache.hits / reads), `${ratio(cache.hitRatioWithHalf)}, ${ratio(cache.hitRatioWithTwice)}`,

@@ -1,0 +1,39 @@
+package io.murmur.node.redis.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.quorum.CacheUse;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Counts of caches since CONFIG RESETSTAT. */
+class CountsBaselineTest {
+
+    private CacheUse use = CacheUse.NONE;
+    private final CountsBaseline baseline =
+            new CountsBaseline(() -> CompletableFuture.completedFuture(Map.of("a", use)));
+
+    private Map<String, CacheCounts> toldAt(long hits, long misses, long expired, long evicted) {
+        use = new CacheUse(hits, misses, expired, 0, 0, evicted, 0, CacheUse.Forecast.NONE);
+        return baseline.sinceReset().join();
+    }
+
+    @Test
+    void eachCountBeginsAnewAtAReset() {
+        assertThat(toldAt(10, 20, 3, 40)).containsEntry("a", new CacheCounts(10, 20, 3, 40));
+
+        baseline.reset().join();
+
+        assertThat(toldAt(11, 22, 6, 44)).containsEntry("a", new CacheCounts(1, 2, 3, 4));
+    }
+
+    @Test
+    void aCounterThatHasBegunAgainIsToldWholeFromThenOn() {
+        toldAt(10, 20, 3, 40);
+        baseline.reset().join();
+
+        assertThat(toldAt(11, 20, 3, 5)).containsEntry("a", new CacheCounts(1, 0, 0, 5));
+        assertThat(toldAt(11, 20, 3, 50)).containsEntry("a", new CacheCounts(1, 0, 0, 50));
+    }
+}
