@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Limits that a client's call is checked against before any work is done for it. */
 final class CallLimits {
 
-    /** The longest time to live, in milliseconds: about 100 years, so that no expiry time overflows. */
-    private static final long MAX_TTL_MILLIS = Duration.ofDays(36_525).toMillis();
+    private static final long MAX_TTL_MILLIS = CacheSettings.MAX_TIME_TO_LIVE.toMillis();
 
     private final QuorumSettings settings;
     private final QuorumCounters counters;
