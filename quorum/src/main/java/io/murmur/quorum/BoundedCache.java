@@ -157,9 +157,9 @@ final class BoundedCache {
         return Math.max(ofOwnBudget(entries, bytes, node), keepsAll ? node.fixed : node.evictable);
     }
 
-    /** Returns the share of the cache's own budget, which is that of all shards together, that this one uses. */
-    double usedOfWholeBudget() {
-        return ofWholeBudget(entries, bytes);
+    /** Returns what a shard with this part of the partitions uses of the cache's own budget. */
+    BudgetShares.Claim claim(double part) {
+        return new BudgetShares.Claim(part, ofWholeBudget(entries, bytes), ofWholeBudget(fixedEntries, fixedBytes));
     }
 
     private double ofWholeBudget(double someEntries, double someBytes) {

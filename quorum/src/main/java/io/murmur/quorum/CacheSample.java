@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 /**
  * One cache's part of a {@link ShardSample} that is being taken, slot by slot.
  *
- * <p>Keys with the same hash tag crowd into one slot. Such a slot says nothing of the slots that were not looked at, so it stands for itself alone.
+ * <p>Keys with the same hash tag crowd into one slot. A slot that has no equals says nothing of the slots that were not looked at, so it stands for
+ * itself alone.
  */
 final class CacheSample {
 
@@ -18,6 +19,11 @@ final class CacheSample {
 
     /** A slot is crowded that has more than one in so many of all values that were found. */
     private static final int SPREAD = 32;
+
+    /** A crowded slot has no equals when a cache has no more slots than so many, or when it has so many times the values of their median. */
+    private static final int FEW_SLOTS = 3;
+
+    private static final int OUTLYING = 8;
 
     /** One of every {@code stride} that were added. */
     private List<Value> kept = new ArrayList<>();
@@ -77,10 +83,13 @@ final class CacheSample {
         }
         Map<Integer, Long> bySlot =
                 kept.stream().collect(Collectors.groupingBy(value -> value.key().slot(), Collectors.counting()));
+        List<Long> sorted = bySlot.values().stream().sorted().toList();
+        long usual = sorted.size() <= FEW_SLOTS ? 0 : OUTLYING * sorted.get(sorted.size() / 2);
         List<Value> values = new ArrayList<>();
         double due = 0.5;
         for (Value value : kept) {
-            due += isCrowded(bySlot.getOrDefault(value.key().slot(), 0L) * stride) ? 1 / times : 1;
+            long ofSlot = bySlot.getOrDefault(value.key().slot(), 0L);
+            due += ofSlot > usual && isCrowded(ofSlot * stride) ? 1 / times : 1;
             if (due >= 1) {
                 due--;
                 values.add(value);

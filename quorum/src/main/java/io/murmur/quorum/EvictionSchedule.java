@@ -162,15 +162,16 @@ final class EvictionSchedule {
                 caches.values().stream().mapToDouble(BoundedCache::fixedBytes).sum();
         double all = caches.values().stream().mapToDouble(BoundedCache::bytes).sum();
         long maxBytes = settings.caches().maxBytes();
-        double room =
-                maxBytes * shares.claim(BudgetShares.OF_NODE, settings.shard(), partitions.part(), all / maxBytes);
+        BudgetShares.Claim ofNode = new BudgetShares.Claim(partitions.part(), all / maxBytes, fixed / maxBytes);
+        double room = maxBytes * shares.claim(BudgetShares.OF_NODE, settings.shard(), ofNode);
         // What never goes takes its part of the node's budget first, and leaves the others the rest.
         double rest = Math.max(1, room - fixed);
         caches.forEach((name, one) -> {
-            double share = shares.claim(name, settings.shard(), partitions.part(), one.usedOfWholeBudget());
+            double share = shares.claim(name, settings.shard(), one.claim(partitions.part()));
             BoundedCache.NodeUse node = new BoundedCache.NodeUse(share, fixed / room, rest, (all - fixed) / rest);
-            if (one.used(node) > 0) {
-                counters.budget(name, one.entries() / one.used(node) * partitions.timesRead());
+            if (one.entries() > 0) {
+                double usedByAll = Math.max(shares.used(name), shares.used(BudgetShares.OF_NODE));
+                counters.budget(name, one.entries() / usedByAll * partitions.timesRead());
             }
             limits.setFull(name, one.isFull(node));
             one.evict(found, sampledNanos, node);

@@ -83,4 +83,17 @@ class ShardSampleTest {
         assertThat(estimate(found, "crowded")).isBetween(950.0, 1_050.0);
         assertThat(estimate(found, "cache")).isBetween(14_000.0, 18_000.0);
     }
+
+    @Test
+    void manyCrowdedSlotsThatAreAlikeTellForAll() {
+        for (int tag = 0; tag < 60; tag++) {
+            hold("crowded", "{tag-" + tag + "}", 20);
+        }
+        hold("cache", "key-", 16_000);
+
+        ShardSample.Found found = sampleFrom(CROWDED);
+
+        assertThat(found.of("crowded")).hasSizeLessThan(500);
+        assertThat(estimate(found, "crowded")).isBetween(800.0, 1_600.0);
+    }
 }
