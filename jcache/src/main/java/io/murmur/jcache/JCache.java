@@ -72,7 +72,12 @@ final class JCache<K, V> implements Cache<K, V> {
                 new ExpiryRules(this.configuration.getExpiryPolicyFactory().create());
         this.integration = new Integration<>(this.configuration);
         this.listeners = new Listeners<>(this, entries, background);
-        this.configuration.getCacheEntryListenerConfigurations().forEach(listeners::add);
+        try {
+            this.configuration.getCacheEntryListenerConfigurations().forEach(listeners::add);
+        } catch (RuntimeException e) {
+            listeners.unfollow();
+            throw e;
+        }
         this.changes = new EntryChanges<>(entries, expiry, integration, listeners, counters);
         this.loads = new LeasedLoads<>(
                 client.cache(stored, keys, values), entries, integration, expiry, listeners, counters);

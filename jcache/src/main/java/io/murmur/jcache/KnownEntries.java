@@ -86,6 +86,19 @@ final class KnownEntries {
         }
     }
 
+    /** Records what a key holds after this process may have changed it. Returns the difference, as {@link #compare} does. */
+    @Nullable
+    Difference refresh(Key key, Supplier<@Nullable Stored> read) {
+        Stripe stripe = lock(key);
+        try {
+            Stored found = read.get();
+            stripe.changedInTurn = turn.get();
+            return compare(key, found, () -> found);
+        } finally {
+            stripe.lock.unlock();
+        }
+    }
+
     /** Begins a turn: what is compared from now on was read after this call. */
     void beginTurn() {
         turn.incrementAndGet();

@@ -53,14 +53,16 @@ final class LeasedLoads<K, V> {
         boolean[] isLoaded = {false};
         V value = cache.loading(options)
                 .get(key, missing -> {
+                    listeners.tell(key, entries.foundMissing(key));
                     Optional<V> loaded = Optional.ofNullable(integration.load(missing));
                     isLoaded[0] = loaded.isPresent();
-                    loaded.ifPresent(found -> entries.loaded(key, found, timeToLive));
                     return loaded;
                 })
                 .orElse(null);
         if (isLoaded[0]) {
-            created(key, value);
+            counters.put();
+            // It was not stored if somebody has changed the key meanwhile.
+            listeners.tell(key, entries.readAgain(key));
         }
         return value;
     }
@@ -81,16 +83,12 @@ final class LeasedLoads<K, V> {
                                     value,
                                     timeToLive,
                                     () -> reserved.fill(key, value, StoredEntries.lasting(timeToLive)))) {
-                        created(key, value);
+                        counters.put();
+                        listeners.tell(EventType.CREATED, key, value, null);
                     }
                 });
             }
         }
         return all;
-    }
-
-    private void created(K key, @Nullable V value) {
-        counters.put();
-        listeners.tell(EventType.CREATED, key, value, null);
     }
 }

@@ -1,6 +1,5 @@
 package io.murmur.jcache;
 
-import io.murmur.client.MurmurException;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.kernel.data.Key;
 import java.util.ArrayList;
@@ -76,7 +75,7 @@ final class Listeners<K, V> {
         following = new Following(follower, known);
         try {
             follower.start(this::tellDifference);
-        } catch (MurmurException | CacheException e) {
+        } catch (RuntimeException e) {
             unfollow();
             throw new CacheException("the listener was not registered: " + e.getMessage(), e);
         }
@@ -111,6 +110,13 @@ final class Listeners<K, V> {
             } else {
                 later(() -> tell(one, event));
             }
+        }
+    }
+
+    /** Tells a difference that a call of this process has found, if any. */
+    void tell(K key, @Nullable Difference difference) {
+        if (difference != null) {
+            tell(difference.type(), key, entries.value(difference.value()), formerValue(difference));
         }
     }
 

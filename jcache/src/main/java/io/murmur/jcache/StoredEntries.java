@@ -6,7 +6,9 @@ import io.murmur.client.Cache;
 import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import io.murmur.client.Read;
+import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Marker;
@@ -18,6 +20,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,9 +77,31 @@ final class StoredEntries<K, V> {
         return stored == null ? null : values.decode(stored);
     }
 
-    /** Records a value that this process has loaded, before it is stored. */
-    void loaded(K key, V value, Duration timeToLive) {
-        fill(key, value, timeToLive, () -> true);
+    /** Records that a key has no value, and returns what listeners have not heard of that; null for nothing. */
+    @Nullable
+    Difference foundMissing(K key) {
+        return refresh(key, () -> null);
+    }
+
+    /** Reads a key, and returns what listeners have not heard of it; null for nothing, and when the cluster does not answer: then the follower tells them. */
+    @Nullable
+    Difference readAgain(K key) {
+        try {
+            return refresh(key, () -> {
+                Read<byte[]> read = withLeases.read(key);
+                return read.value()
+                        .map(bytes -> new Stored(bytes, read.expiresAt()))
+                        .orElse(null);
+            });
+        } catch (MurmurException e) {
+            LOG.debug("a value that was loaded could not be read again", e);
+            return null;
+        }
+    }
+
+    private @Nullable Difference refresh(K key, Supplier<@Nullable Stored> read) {
+        KnownEntries record = known;
+        return record == null ? null : record.refresh(new Key(name, keys.encode(key)), read);
     }
 
     /** Has a loaded value stored, and records it. Returns whether it was stored. */

@@ -190,6 +190,31 @@ class ListenersTest {
     }
 
     @Test
+    void anOwnLoadThatWasNotStoredIsNoEvent() {
+        listen();
+        whileLoading = key -> {
+            client.cache(name, Codec.string(), Codec.string()).blocking().put(key, "newer");
+            assertThat(next()).isEqualTo("created one=newer");
+        };
+
+        here.get("one");
+        there.put("one", "newest");
+
+        assertThat(heard()).containsExactly("updated one=newest, was newer");
+    }
+
+    @Test
+    void aValueThatIsLoadedAgainIsCreatedAgain() {
+        here.get("one");
+        listen();
+        there.remove("one");
+
+        here.get("one");
+
+        assertThat(heard()).containsExactlyInAnyOrder("removed one, was loaded", "created one=loaded");
+    }
+
+    @Test
     void aClearIsNoEventAndWhatIsPutAfterItIsCreated() {
         there.put("cleared", "1");
         listen();
