@@ -59,7 +59,7 @@ sealed interface Authorization {
             case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Right.READ), user);
             case ClientRequest.GetChanges changes ->
                 single(changes, Key.of(changes.cache(), ""), List.of(Right.READ), user);
-            // The ring, which every user gets, has the settings of caches as well.
+            // Settings of caches are no secret: the ring, which every user gets, has those that were made or changed.
             case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALL;
             case ClientRequest.ManageCache manage ->
                 single(manage, Key.of(manage.cache(), ""), List.of(Right.ADMIN), user);

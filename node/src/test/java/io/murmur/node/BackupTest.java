@@ -137,7 +137,7 @@ class BackupTest {
     }
 
     @Test
-    void transfersGoOnWhileABackupIsMadeAndTheirSumIsRestored() throws Exception {
+    void aBackupThatIsMadeDuringTransfersHasTheirSum() throws Exception {
         try (TestCluster cluster = threeNodes();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             transfer(redis);

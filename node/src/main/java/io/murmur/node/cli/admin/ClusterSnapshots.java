@@ -61,9 +61,11 @@ final class ClusterSnapshots implements AutoCloseable {
                 paused,
                 Snapshot::member,
                 one -> new Snapshot(one.member, one.at, node.stepOfSnapshot(one.at, one.id(), "renew")));
-        List<Snapshot> whole = tell(renewed, "resume");
+        tell(paused, "resume");
         pause = Duration.ofNanos(System.nanoTime() - pausedNanos);
-        return whole;
+        return renewed.stream()
+                .filter(one -> !missing.containsKey(one.member.name()))
+                .toList();
     }
 
     /** Returns by name the nodes that are left out, and why. */
@@ -95,7 +97,7 @@ final class ClusterSnapshots implements AutoCloseable {
                     done.add(one.getValue().get());
                 } catch (ExecutionException e) {
                     Throwable why = e.getCause();
-                    missing.put(one.getKey(), String.valueOf((why == null ? e : why).getMessage()));
+                    missing.putIfAbsent(one.getKey(), String.valueOf((why == null ? e : why).getMessage()));
                 }
             }
         }
