@@ -211,10 +211,12 @@ public final class ChangeFeed<K, V>
             ChangePosition.Step step = calls.follow(cursor.position);
             cursor.unread = step.keysOfEntries();
             cursor.behindUnread = step.next();
-            if (step.isAnew()) {
+            ChangePosition.Restart restart = step.restart();
+            if (restart != null) {
                 told.clear();
                 Set<Integer> shares = Set.copyOf(cursor.shares);
                 changes.add(new EntryChange.StartedOver<>(
+                        EntryChange.Reason.valueOf(restart.name()),
                         key -> shares.contains(FollowerGroup.shareOf(cache.codec.key(key)))));
             }
         }

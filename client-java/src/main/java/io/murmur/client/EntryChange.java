@@ -26,10 +26,19 @@ public sealed interface EntryChange<K, V> {
     record Unreadable<K, V>(String key, MurmurException why) implements EntryChange<K, V> {}
 
     /**
-     * All entries that there are now follow, as changes: whatever is not among them is gone. So a follower begins, and so it goes on when the cache was cleared, and when it was away for so long that the cluster
-     * has forgotten which entries were deleted meanwhile.
+     * All entries that there are now follow, as changes: whatever is not among them is gone, and no {@link Removed} comes for it.
      *
      * @param keys for which this holds: all, unless the follower shares them with other members of its group
      */
-    record StartedOver<K, V>(Predicate<K> keys) implements EntryChange<K, V> {}
+    record StartedOver<K, V>(Reason reason, Predicate<K> keys) implements EntryChange<K, V> {}
+
+    /** Reason of a {@link StartedOver}. */
+    enum Reason {
+        /** The follower has no position. A group has none at its first start, after it was forgotten, and when the cache was cleared while it had no member. */
+        NEW,
+        /** The cache was cleared. */
+        CLEARED,
+        /** The follower was further behind than the cluster remembers deletions ({@code hint-window}), so it may have missed some. */
+        FELL_BEHIND
+    }
 }

@@ -25,6 +25,7 @@ final class GroupMember {
     private final FeedCalls calls;
     private final Clock clock;
 
+    private boolean hasJoined;
     private long saves;
     private long savedNanos;
     private long balancedNanos;
@@ -60,21 +61,27 @@ final class GroupMember {
                             .toList());
         }
         FollowerGroup now = calls.update(entry, found -> {
-            FollowerGroup saved = found.saved(name, positions, clock.wallMillis());
+            FollowerGroup saved = saved(found, positions);
             return balances ? saved.balanced(name) : saved;
         });
+        hasJoined = true;
         savedNanos = startNanos;
         balancedNanos = balances ? startNanos : balancedNanos;
         return now.sharesOf(name);
+    }
+
+    /** Returns the group with this member's positions. A group that this member has joined is new again only after a clear, which removes its entry. */
+    private FollowerGroup saved(FollowerGroup found, Map<Integer, ChangePosition> positions) {
+        boolean isCleared = hasJoined && found.equals(FollowerGroup.NEW);
+        FollowerGroup group = isCleared ? FollowerGroup.at(ChangePosition.AFTER_CLEAR) : found;
+        return group.saved(name, positions, clock.wallMillis());
     }
 
     /** Saves the positions of its shares, and leaves these to others. */
     void leave(Map<Integer, ChangePosition> positions) {
         if (saves > 0) {
             saves = 0;
-            calls.update(
-                    entry,
-                    found -> found.saved(name, positions, clock.wallMillis()).without(name));
+            calls.update(entry, found -> saved(found, positions).without(name));
         }
     }
 

@@ -40,7 +40,7 @@ public record WriteBehindOptions(
         return new WriteBehindOptions(maxDelay, batchSize, time, mirrorsRemovals);
     }
 
-    /** Returns the same for a database that also loses what any client deletes from the cache, and what expires. Only for a cache that holds all rows: any key that is absent from it may be deleted. */
+    /** Returns the same for a database that also loses what any client deletes from the cache, and what expires. Only for a cache that holds all rows: any key that is absent from it may be deleted. Removals are missed after a clear, and when write-behind is more than {@code hint-window} behind; that is logged as an error. */
     public WriteBehindOptions mirroringRemovals() {
         return new WriteBehindOptions(maxDelay, batchSize, timeToLive, true);
     }

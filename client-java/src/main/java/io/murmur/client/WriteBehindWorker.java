@@ -171,12 +171,34 @@ final class WriteBehindWorker {
             } else if (change instanceof EntryChange.Unreadable<Key, byte[]> refused) {
                 // Any key and any value can be read here: a node has refused the call.
                 throw refused.why();
+            } else if (change instanceof EntryChange.StartedOver<Key, byte[]> start) {
+                report(start.reason());
             }
             if (row != null && row.isWantedBy(options)) {
                 last.put(row.key(), row);
             }
         }
         return List.copyOf(last.values());
+    }
+
+    /** Logs what the database may have missed. Deletions by {@link WriteBehind#delete} are entries, which wait for any time. */
+    private void report(EntryChange.Reason reason) {
+        if (reason == EntryChange.Reason.NEW) {
+            LOG.info("write-behind of cache '{}' has no position, and writes all entries", cache.name);
+        } else if (options.mirrorsRemovals()) {
+            LOG.error(
+                    "write-behind of cache '{}' has missed removals, because {}; delete the rows whose keys the cache does not have",
+                    cache.name,
+                    reason == EntryChange.Reason.CLEARED
+                            ? "the cache was cleared"
+                            : "it was more than hint-window behind");
+        } else if (reason == EntryChange.Reason.CLEARED) {
+            LOG.warn("cache '{}' was cleared; values that had not been written behind are lost", cache.name);
+        } else {
+            LOG.warn(
+                    "write-behind of cache '{}' was more than hint-window behind, and writes all entries again",
+                    cache.name);
+        }
     }
 
     private void write(List<UnwrittenRow> rows) {

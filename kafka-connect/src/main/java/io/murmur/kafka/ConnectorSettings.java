@@ -21,6 +21,7 @@ final class ConnectorSettings extends AbstractConfig {
     static final String CACHE = "murmur.cache";
     static final String TOPIC = "topic";
     static final String GROUP = "murmur.group";
+    static final String MISSED_DELETIONS = "murmur.missed.deletions";
     static final String KEY = "murmur.key";
     static final String MODE = "murmur.mode";
     static final String ENVELOPE = "murmur.envelope";
@@ -42,7 +43,14 @@ final class ConnectorSettings extends AbstractConfig {
                         ConfigDef.Type.STRING,
                         null,
                         Importance.LOW,
-                        "The group whose place the cluster keeps; by default kafka-TOPIC.");
+                        "The group whose place the cluster keeps; by default kafka-TOPIC.")
+                .define(
+                        MISSED_DELETIONS,
+                        ConfigDef.Type.STRING,
+                        "fail",
+                        ValidString.in("fail", "warn"),
+                        Importance.MEDIUM,
+                        "What a task does that is further behind than the cluster remembers deletions: fail, or warn and send all entries again.");
     }
 
     static ConfigDef ofSink() {

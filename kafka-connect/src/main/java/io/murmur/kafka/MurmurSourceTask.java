@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class MurmurSourceTask extends SourceTask {
     private @Nullable MurmurClient client;
     private @Nullable ChangeFeed<byte[], byte[]> feed;
     private String topic = "";
+    private boolean failsOnMissedDeletions;
     private volatile CountDownLatch unsent = new CountDownLatch(0);
 
     @Override
@@ -40,6 +42,8 @@ public final class MurmurSourceTask extends SourceTask {
     public void start(Map<String, String> given) {
         ConnectorSettings settings = new ConnectorSettings(ConnectorSettings.ofSource(), given);
         topic = settings.getString(ConnectorSettings.TOPIC);
+        failsOnMissedDeletions =
+                settings.getString(ConnectorSettings.MISSED_DELETIONS).equals("fail");
         client = settings.connect();
         feed = client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.bytes())
                 .changes(Objects.requireNonNullElse(settings.getString(ConnectorSettings.GROUP), "kafka-" + topic));
@@ -76,9 +80,27 @@ public final class MurmurSourceTask extends SourceTask {
                     odd.key(),
                     topic,
                     odd.why().getMessage());
-        } else {
-            LOG.warn("all entries are sent to topic {}; keys that the cache has lost before get no tombstone", topic);
+        } else if (change instanceof EntryChange.StartedOver<byte[], byte[]> start) {
+            startOver(start.reason());
         }
+    }
+
+    /** Logs why all entries follow, or fails the task. The group's position then stays, so a restarted task fails as well. */
+    private void startOver(EntryChange.Reason reason) {
+        if (reason == EntryChange.Reason.FELL_BEHIND && failsOnMissedDeletions) {
+            throw new ConnectException("topic " + topic
+                    + " may lack tombstones: the connector was further behind than the cluster remembers deletions (hint-window). To send all entries again without them, set "
+                    + ConnectorSettings.MISSED_DELETIONS + "=warn");
+        }
+        String why = switch (reason) {
+            case NEW -> "the group has no position";
+            case CLEARED -> "the cache was cleared";
+            case FELL_BEHIND -> "the connector was more than hint-window behind";
+        };
+        LOG.warn(
+                "all entries are sent to topic {}, because {}; keys that the cache has lost before get no tombstone",
+                topic,
+                why);
     }
 
     private SourceRecord record(byte[] key, byte @Nullable [] value) {

@@ -18,6 +18,8 @@ import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.ReservedKey;
 import io.murmur.kernel.feed.FollowerEntry;
+import io.murmur.kernel.message.ChangePosition;
+import io.murmur.kernel.message.ClientReply;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import java.io.PrintWriter;
@@ -124,6 +126,29 @@ class ChangesTest {
             }
             follow(feed, copy, Map.of("b", "3", "hash", "unreadable"));
         }
+    }
+
+    @Test
+    void aFollowerThatStartsOverIsToldWhy() throws Exception {
+        try (ChangeFeed<String, String> feed = cache().changes("group")) {
+            assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.NEW);
+            cache().blocking().clear();
+            // The member finds its group gone before the journal tells it of the clear.
+            feed.acknowledge();
+            assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.CLEARED);
+        }
+        String longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0).toString();
+        try (ChangeFeed<String, String> feed = cache().changesAfter(longAgo);
+                Stream<String> body = events("a", longAgo).body()) {
+            assertThat(nextReason(feed)).isEqualTo(EntryChange.Reason.FELL_BEHIND);
+            assertThat(next(body.iterator(), "data: ")).contains("\"reason\":\"fell-behind\"");
+        }
+    }
+
+    private static EntryChange.Reason nextReason(ChangeFeed<String, String> feed) {
+        return ((EntryChange.StartedOver<String, String>)
+                        feed.next(Duration.ofMinutes(1)).getFirst())
+                .reason();
     }
 
     @Test
@@ -309,7 +334,7 @@ class ChangesTest {
         assertThat(code).isZero();
         assertThat(out.toString().lines())
                 .satisfiesExactly(
-                        first -> assertThat(first).isEqualTo("{\"change\":\"started-over\"}"),
+                        first -> assertThat(first).isEqualTo("{\"change\":\"started-over\",\"reason\":\"new\"}"),
                         second -> assertThat(second)
                                 .startsWith(
                                         "{\"change\":\"put\",\"key\":\"a\",\"value\":\"\\\"1\\\"\",\"writtenAt\":\"20"));
@@ -391,7 +416,7 @@ class ChangesTest {
         String id;
         try (Stream<String> body = events("a", "start").body()) {
             Iterator<String> lines = body.iterator();
-            assertThat(next(lines, "data: ")).isEqualTo("{\"change\":\"started-over\"}");
+            assertThat(next(lines, "data: ")).isEqualTo("{\"change\":\"started-over\",\"reason\":\"new\"}");
             assertThat(next(lines, "data: ").length()).isGreaterThan(3 << 20);
             connected
                     .get()

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.murmur.client.BlockingCache;
@@ -18,6 +21,7 @@ import io.murmur.client.WriteBehindOptions;
 import io.murmur.kernel.feed.FollowerEntry;
 import io.murmur.kernel.feed.FollowerGroup;
 import io.murmur.kernel.message.ChangePosition;
+import io.murmur.kernel.message.ClientReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Write-behind to a map that fails as a database does. With PostgreSQL and killed processes: {@code DatabaseAwayTest}. */
 @Timeout(120)
@@ -153,6 +157,28 @@ class WriteBehindTest {
     }
 
     @Test
+    void aMirrorThatWasAwayForTooLongSaysThatItHasMissedRemovals() {
+        FollowerEntry<FollowerGroup> entry = FollowerEntry.group("rows", "write-behind");
+        ChangePosition longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
+        client.cache("rows", Codec.bytes(), Codec.bytes())
+                .blocking()
+                .put(entry.key().bytes(), entry.encode(FollowerGroup.at(longAgo)));
+        Logger logger = (Logger) LoggerFactory.getLogger(WriteBehind.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, SOON.mirroringRemovals())) {
+            rows.put("a", 1L);
+            awaitRows(Map.of("a", 1L));
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list)
+                .extracting(Object::toString)
+                .anyMatch(line -> line.matches(".ERROR.*'rows' has missed removals.*hint-window.*"));
+    }
+
+    @Test
     void badEntriesHoldUpOnlyThemselvesUntilTheyAreMendedOrGivenUp() {
         table.check = value -> {
             if (value < 0) {
@@ -237,9 +263,7 @@ class WriteBehindTest {
             // Another member deals with the next value, and leaves.
             rows.put("a", 2L);
             table.rows.put("a", 2L);
-            FollowerGroup past = new FollowerGroup(
-                    new TreeMap<>(),
-                    Collections.nCopies(FollowerGroup.SHARES, new FollowerGroup.Share("-", ChangePosition.NOW)));
+            FollowerGroup past = FollowerGroup.at(ChangePosition.NOW);
             stored.getAndPut(entry.key().bytes(), entry.encode(past));
             Await.until(
                     "the member is heard of again", () -> !group.get().members().isEmpty());

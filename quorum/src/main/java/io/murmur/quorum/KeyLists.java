@@ -54,13 +54,13 @@ final class KeyLists {
             then.accept(
                     new KeysOutcome.Failed(new Failure.BadRequest("level ANY is for writes; read at ONE or above")));
         } else if (mayBeForgotten(call.changedSinceMillis())) {
-            then.accept(new KeysOutcome.Page(List.of(mark(call)), null));
+            then.accept(new KeysOutcome.Page(List.of(ClearMark.ofForgottenDeletions(call.cache())), null));
         } else {
             new Listing(call, cache, level, then).begin();
         }
     }
 
-    /** What was deleted since then, owners may not know any more: to whoever asks it is as if the cache had been cleared. */
+    /** Returns whether owners may have purged the tombstones of deletions since then. */
     private boolean mayBeForgotten(long sinceMillis) {
         long rememberedMillis = settings.forgottenAfter()
                 .minus(settings.maxClockDrift().multipliedBy(2))

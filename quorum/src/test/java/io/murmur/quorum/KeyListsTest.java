@@ -195,7 +195,7 @@ class KeyListsTest {
     }
 
     @Test
-    void whatWasDeletedLongAgoMayBeForgottenWhichIsAsIfAllHadBeenCleared() {
+    void whatWasDeletedLongAgoMayBeForgottenAndTheAnswerSaysSo() {
         bench.pass(Duration.ofHours(4));
         long threeHoursAgo = bench.clock().wallMillis() - Duration.ofHours(3).toMillis();
 
@@ -204,7 +204,7 @@ class KeyListsTest {
         assertThat(outcomes).isEmpty();
 
         changedSince(threeHoursAgo - Duration.ofMinutes(10).toMillis());
-        assertListed(ClearMark.key("cache", SLOT, SLOT));
+        assertListed(ClearMark.ofForgottenDeletions("cache"));
     }
 
     private void changedSince(long millis) {

@@ -29,6 +29,11 @@ public final class ClearMark {
         return new Key(cache + SUFFIX, bytes);
     }
 
+    /** Returns the key that tells a follower that deletions may have been forgotten. No cell has it. It counts as a mark's key, since the follower starts over as after a clear. */
+    public static Key ofForgottenDeletions(String cache) {
+        return new Key(cache + SUFFIX, NOTHING);
+    }
+
     /** Returns the mark that hides all cells up to a version. */
     public static Cell cell(Version upTo) {
         return new Cell.Live(upTo, Cell.NEVER, NOTHING);

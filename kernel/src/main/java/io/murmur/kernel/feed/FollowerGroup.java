@@ -29,8 +29,13 @@ public record FollowerGroup(SortedMap<String, Long> members, List<Share> shares)
     private static final String NOBODY = "-";
 
     /** A group that has been told nothing. */
-    public static final FollowerGroup NEW = new FollowerGroup(
-            Collections.emptySortedMap(), Collections.nCopies(SHARES, new Share(NOBODY, ChangePosition.START)));
+    public static final FollowerGroup NEW = at(ChangePosition.START);
+
+    /** Returns a group without members, with all its shares at one position. */
+    public static FollowerGroup at(ChangePosition position) {
+        return new FollowerGroup(
+                Collections.emptySortedMap(), Collections.nCopies(SHARES, new Share(NOBODY, position)));
+    }
 
     /** @param position so far the changes of its keys have been dealt with */
     public record Share(String holder, ChangePosition position) {

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * of some keys again, and misses none. Each key is then read at QUORUM: no read finds less than the one before it.
  *
  * <p>Of keys that were deleted the cluster knows for some hours. Who comes back later is told to begin anew: to forget all, since every key that holds a value follows. So is who
- * follows a cache that is cleared, since nobody knows which keys it had. A {@link ClearMark}'s key among those that have changed says either.
+ * follows a cache that is cleared, since nobody knows which keys it had. A {@link ClearMark}'s key among those that have changed says which of the two it is.
  *
  * @param journal which one it reads; 0 for none yet
  * @param number so far it has read there
  * @param toldUntilMillis it has missed nothing that was written before, once it has looked through the cache, if it does that; in milliseconds since the Unix epoch. 0 when it knows nothing,
- *     {@link #FROM_NOW} when it wants to know nothing older
+ *     {@link #FROM_NOW} when it wants to know nothing older, {@link #LOST_BY_CLEAR} when a clear has taken its position
  * @param slot where it goes on looking through the cache; {@link Keys#NO_SLOT} when it does not
  * @param after behind which key it goes on there; null for all
  * @param sinceMillis what has changed since then it looks for; 0 for all that is there
@@ -43,6 +43,7 @@ public record ChangePosition(
     public static final Duration LONGEST_WAY = Duration.ofMinutes(10);
 
     private static final long FROM_NOW = -1;
+    private static final long LOST_BY_CLEAR = -2;
 
     /** Of a follower that is told of what changes from now on. */
     public static final ChangePosition NOW = reading(0, 0, FROM_NOW);
@@ -50,22 +51,37 @@ public record ChangePosition(
     /** Of a follower that is told of all keys that hold a value first. */
     public static final ChangePosition START = reading(0, 0, 0);
 
+    /** As {@link #START}, of a follower whose position was kept in a cache that has been cleared. */
+    public static final ChangePosition AFTER_CLEAR = reading(0, 0, LOST_BY_CLEAR);
+
     private static final String NO_KEY = "-";
     private static final Pattern TEXT =
-            Pattern.compile("-?\\d{1,19}\\.\\d{1,18}\\.(-1|\\d{1,15})\\.(-1|\\d{1,5})\\.\\d{1,15}\\..+");
+            Pattern.compile("-?\\d{1,19}\\.\\d{1,18}\\.(-[12]|\\d{1,15})\\.(-1|\\d{1,5})\\.\\d{1,15}\\..+");
 
     private static ChangePosition reading(long journal, long number, long toldUntilMillis) {
         return new ChangePosition(journal, number, toldUntilMillis, Keys.NO_SLOT, null, 0);
     }
 
+    /** Reason why a follower starts over. */
+    public enum Restart {
+        NEW,
+        CLEARED,
+        FELL_BEHIND
+    }
+
     /**
      * What an answer tells a follower.
      *
-     * @param isAnew whether it is to forget all that it was told before
+     * @param restart why it is to forget all that it was told before; null when it goes on
      * @param keys that have changed, each perhaps more than once, to be read at QUORUM
      * @param next its position once it has dealt with them
      */
-    public record Step(boolean isAnew, List<Key> keys, ChangePosition next) {
+    public record Step(@Nullable Restart restart, List<Key> keys, ChangePosition next) {
+
+        /** Returns whether the follower starts over. */
+        public boolean isAnew() {
+            return restart != null;
+        }
 
         /** Returns the keys that applications know, each once. */
         public List<Key> keysOfEntries() {
@@ -119,34 +135,41 @@ public record ChangePosition(
 
     private Step take(ChangedKeys changed) {
         if (changed.journal() == 0) {
-            return new Step(false, List.of(), this);
+            return new Step(null, List.of(), this);
         }
         ChangePosition there = reading(changed.journal(), changed.number(), changed.toldUntilMillis());
         if (changed.isWhole()) {
-            return isCleared(changed.keys()) ? anew(there) : new Step(false, changed.keys(), there);
+            return isCleared(changed.keys()) ? anew(Restart.CLEARED, there) : new Step(null, changed.keys(), there);
         }
         if (toldUntilMillis == FROM_NOW) {
-            return new Step(false, List.of(), there);
+            return new Step(null, List.of(), there);
         }
-        return toldUntilMillis == 0 ? anew(there) : new Step(false, List.of(), there.lookingThrough(toldUntilMillis));
+        if (toldUntilMillis == LOST_BY_CLEAR) {
+            return anew(Restart.CLEARED, there);
+        }
+        return toldUntilMillis == 0
+                ? anew(Restart.NEW, there)
+                : new Step(null, List.of(), there.lookingThrough(toldUntilMillis));
     }
 
     private Step take(Keys keys) {
         if (isCleared(keys.live())) {
-            return anew(this);
+            Key first = keys.live().get(0);
+            boolean isForgotten = first.equals(ClearMark.ofForgottenDeletions(ClearMark.cacheOf(first.cache())));
+            return anew(isForgotten ? Restart.FELL_BEHIND : Restart.CLEARED, this);
         }
         ChangePosition next = keys.nextSlot() == Keys.NO_SLOT
                 ? reading(journal, number, toldUntilMillis)
                 : new ChangePosition(journal, number, toldUntilMillis, keys.nextSlot(), keys.after(), sinceMillis);
-        return new Step(false, keys.live(), next);
+        return new Step(null, keys.live(), next);
     }
 
     private static boolean isCleared(List<Key> keys) {
         return keys.stream().anyMatch(ClearMark::isKey);
     }
 
-    private static Step anew(ChangePosition there) {
-        return new Step(true, List.of(), there.lookingThrough(0));
+    private static Step anew(Restart why, ChangePosition there) {
+        return new Step(why, List.of(), there.lookingThrough(0));
     }
 
     private ChangePosition lookingThrough(long changedSinceMillis) {

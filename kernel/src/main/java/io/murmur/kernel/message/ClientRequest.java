@@ -222,8 +222,8 @@ public sealed interface ClientRequest extends Message.Request {
      * @param after only keys of it that are behind this one; null for all
      * @param most about so many, at least 1
      * @param changedSinceMillis 0 for all keys that hold a value; else only those that were written, deleted or have expired since then, in milliseconds since the
-     *     Unix epoch, whether they hold a value or not, and a {@link io.murmur.kernel.data.ClearMark}'s when the cache was cleared since then, or when
-     *     it is so long ago that deletions may have been forgotten
+     *     Unix epoch, whether they hold a value or not, and a {@link io.murmur.kernel.data.ClearMark}'s when the cache was cleared since then; only
+     *     {@link io.murmur.kernel.data.ClearMark#ofForgottenDeletions} when it is so long ago that deletions may have been forgotten
      */
     record GetKeys(
             long id,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ChangePosition.Restart;
 import io.murmur.kernel.message.ChangePosition.Step;
 import io.murmur.kernel.message.ClientReply.ChangedKeys;
 import io.murmur.kernel.message.ClientReply.Keys;
@@ -31,14 +32,14 @@ class ChangePositionTest {
     void whoBeginsNowIsToldOfWhatChangesFromThenOn() {
         Step step = ChangePosition.NOW.take(OTHER_JOURNAL);
 
-        assertThat(step).isEqualTo(new Step(false, List.of(), new ChangePosition(8, 3, 9_000, Keys.NO_SLOT, null, 0)));
+        assertThat(step).isEqualTo(new Step(null, List.of(), new ChangePosition(8, 3, 9_000, Keys.NO_SLOT, null, 0)));
         assertThat(next(step.next())).isEqualTo(new ClientRequest.GetChanges(1, 1, 1, "sessions", 8, 3, 10));
     }
 
     @Test
     void whoBeginsAtTheStartLooksThroughAllKeysAndThenReadsWhatHasChangedMeanwhile() {
         Step start = ChangePosition.START.take(OTHER_JOURNAL);
-        assertThat(start.isAnew()).isTrue();
+        assertThat(start.restart()).isEqualTo(Restart.NEW);
         assertThat(next(start.next())).isEqualTo(lookingThroughSince(0));
 
         Step middle = start.next().take(new Keys(List.of(KEY), 64, KEY));
@@ -52,7 +53,7 @@ class ChangePositionTest {
     void aNodeThatHasJustBegunIsAskedAgain() {
         ChangedKeys begins = new ChangedKeys(0, 0, 0, false, List.of());
 
-        assertThat(READING.take(begins)).isEqualTo(new Step(false, List.of(), READING));
+        assertThat(READING.take(begins)).isEqualTo(new Step(null, List.of(), READING));
     }
 
     @Test
@@ -83,11 +84,24 @@ class ChangePositionTest {
         ChangedKeys cleared = new ChangedKeys(7, 42, 6_000, true, List.of(KEY, CLEARED));
         ChangePosition looking = READING.take(OTHER_JOURNAL).next();
 
-        for (Step step : List.of(READING.take(cleared), looking.take(new Keys(List.of(CLEARED, KEY), 64, null)))) {
-            assertThat(step.isAnew()).isTrue();
+        for (Step step : List.of(
+                READING.take(cleared),
+                ChangePosition.AFTER_CLEAR.take(OTHER_JOURNAL),
+                looking.take(new Keys(List.of(CLEARED, KEY), 64, null)))) {
+            assertThat(step.restart()).isEqualTo(Restart.CLEARED);
             assertThat(step.keys()).isEmpty();
             assertThat(next(step.next())).isEqualTo(lookingThroughSince(0));
         }
+    }
+
+    @Test
+    void whoIsFurtherBehindThanDeletionsAreRememberedIsToldSo() {
+        ChangePosition looking = READING.take(OTHER_JOURNAL).next();
+
+        Step step = looking.take(new Keys(List.of(ClearMark.ofForgottenDeletions("sessions")), 64, null));
+
+        assertThat(step.restart()).isEqualTo(Restart.FELL_BEHIND);
+        assertThat(next(step.next())).isEqualTo(lookingThroughSince(0));
     }
 
     @Test
@@ -95,7 +109,8 @@ class ChangePositionTest {
         ChangePosition looking =
                 new ChangePosition(-3, 40, 5_000, 64, new Key("a.b-c", new byte[] {0, '.', ':', -1}), 4_000);
 
-        for (ChangePosition position : List.of(ChangePosition.NOW, ChangePosition.START, READING, looking)) {
+        for (ChangePosition position :
+                List.of(ChangePosition.NOW, ChangePosition.START, ChangePosition.AFTER_CLEAR, READING, looking)) {
             assertThat(ChangePosition.parse(position.toString())).isEqualTo(position);
         }
         assertThatThrownBy(() -> ChangePosition.parse("nonsense"))

@@ -148,7 +148,7 @@ final class ChangesCommand implements Callable<Integer> {
                 ChangeJson.unreadable(
                         odd.key().getBytes(StandardCharsets.UTF_8),
                         String.valueOf(odd.why().getMessage()));
-            case EntryChange.StartedOver<byte[], byte[]> ignored -> ChangeJson.startedOver();
+            case EntryChange.StartedOver<byte[], byte[]> start -> ChangeJson.startedOver(start.reason());
         };
     }
 }

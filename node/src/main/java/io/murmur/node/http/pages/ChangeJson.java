@@ -7,6 +7,7 @@ import io.murmur.kernel.data.Marker;
 import io.murmur.kernel.data.TaggedValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Lines of JSON that tell of changes to a cache. Bytes that are no UTF-8 stand under {@code keyBase64} and {@code valueBase64}. */
@@ -37,9 +38,11 @@ public final class ChangeJson {
         return with(line("unreadable"), "key", key).put("why", why).toString();
     }
 
-    /** Returns the line that says that all entries follow. */
-    public static String startedOver() {
-        return line("started-over").toString();
+    /** Returns the line that says that all entries follow, with the name of the reason in lower case. */
+    public static String startedOver(Enum<?> reason) {
+        return line("started-over")
+                .put("reason", reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .toString();
     }
 
     private static ObjectNode line(String change) {

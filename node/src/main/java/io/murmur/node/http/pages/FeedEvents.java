@@ -82,8 +82,9 @@ final class FeedEvents {
         boolean isDue =
                 step.next().journal() != position.journal() || node.clock().monotonicNanos() - sentNanos > IDLE_NANOS;
         position = step.next();
-        if (step.isAnew()) {
-            stream.send(event(ChangeJson.startedOver()), () -> tell(List.of()));
+        ChangePosition.Restart restart = step.restart();
+        if (restart != null) {
+            stream.send(event(ChangeJson.startedOver(restart)), () -> tell(List.of()));
         } else if (isDue || !step.keys().isEmpty()) {
             tell(step.keysOfEntries());
         } else {

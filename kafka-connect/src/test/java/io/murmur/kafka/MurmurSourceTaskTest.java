@@ -1,0 +1,64 @@
+package io.murmur.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.kernel.feed.FollowerEntry;
+import io.murmur.kernel.feed.FollowerGroup;
+import io.murmur.kernel.message.ChangePosition;
+import io.murmur.kernel.message.ClientReply;
+import io.murmur.testsupport.EmbeddedMurmur;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Task against a node, without Kafka. With a broker and a worker: {@code KafkaConnectTest}. */
+@Timeout(60)
+class MurmurSourceTaskTest {
+
+    private static final ChangePosition LONG_AGO = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
+
+    @Test
+    void aTaskThatMayHaveMissedDeletionsFailsUntilItIsToldToGoOn() throws Exception {
+        try (EmbeddedMurmur murmur = EmbeddedMurmur.start(Map.of());
+                MurmurClient client = murmur.client()) {
+            BlockingCache<byte[], byte[]> cache =
+                    client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
+            FollowerEntry<FollowerGroup> group = FollowerEntry.group("default", "kafka-copy");
+            cache.put(group.key().bytes(), group.encode(FollowerGroup.at(LONG_AGO)));
+            cache.put(new byte[] {1}, new byte[] {2});
+            Map<String, String> settings =
+                    new HashMap<>(Map.of("murmur.seeds", murmur.address(), "murmur.cache", "default", "topic", "copy"));
+
+            for (int start = 1; start <= 2; start++) {
+                assertThatThrownBy(() -> firstRecords(settings))
+                        .isExactlyInstanceOf(ConnectException.class)
+                        .hasMessageContaining("topic copy may lack tombstones");
+            }
+
+            settings.put("murmur.missed.deletions", "warn");
+            assertThat(firstRecords(settings)).extracting(SourceRecord::key).containsExactly(new byte[] {1});
+        }
+    }
+
+    private static List<SourceRecord> firstRecords(Map<String, String> settings) throws InterruptedException {
+        MurmurSourceTask task = new MurmurSourceTask();
+        task.start(settings);
+        try {
+            List<SourceRecord> records = List.of();
+            while (records.isEmpty()) {
+                records = task.poll();
+            }
+            return records;
+        } finally {
+            task.stop();
+        }
+    }
+}
