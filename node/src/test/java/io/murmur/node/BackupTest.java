@@ -2,7 +2,11 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.BlockingCache;
+import io.murmur.client.ChangeFeed;
+import io.murmur.client.Codec;
+import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.data.Key;
@@ -14,6 +18,9 @@ import io.murmur.quorum.DecisionPause;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -21,12 +28,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +46,11 @@ import picocli.CommandLine;
 /** Backups as an operator makes and restores them, and dump files of Redis. */
 @Timeout(120)
 class BackupTest {
+
+    /** Before the backup under load begins. */
+    private static final int WRITES = Integer.getInteger("writes", 500);
+
+    private static final int BATCH = 100;
 
     @TempDir
     private Path folder = Path.of(".");
@@ -81,6 +96,7 @@ class BackupTest {
     @Test
     void whatWasAcknowledgedBeforeIsThereOnAClusterOfAnotherSize() throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
+        Instant start = Instant.now();
         int before;
         try (TestCluster cluster = threeNodes();
                 MurmurClient client = cluster.client();
@@ -95,15 +111,23 @@ class BackupTest {
             redis.say("SET cleared 1");
             redis.say("FLUSHDB");
             redis.say("SADDEX set EX 1000 MEMBERS 2 x y");
+            try (ChangeFeed<String, String> feed = audit(client)) {
+                feed.next(Duration.ofMinutes(1));
+                feed.acknowledge();
+            }
             BlockingCache<String, String> cache = TestCluster.strings(client);
             AtomicBoolean isOver = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 while (!isOver.get()) {
-                    cache.put("key-" + acknowledged.get(), "value-" + acknowledged.get());
-                    acknowledged.incrementAndGet();
+                    if (cache.putAll(batch(acknowledged.get())).failed().isEmpty()) {
+                        acknowledged.addAndGet(BATCH);
+                    }
                 }
             });
-            Await.until("some writes", () -> acknowledged.get() > 500);
+            while (acknowledged.get() < WRITES) {
+                int written = acknowledged.get();
+                Await.until("more writes", () -> acknowledged.get() > written);
+            }
             before = acknowledged.get();
             assertThat(type(cluster.node("a"), "backup", "create", backups()))
                     .as(err.toString())
@@ -111,6 +135,8 @@ class BackupTest {
             isOver.set(true);
             writer.join();
             assertThat(acknowledged.get()).isGreaterThan(before);
+            System.out.printf(
+                    "%d writes before the backup, %d during it; %s", before, acknowledged.get() - before, out);
             assertThat(cluster.node("a").configuration().data().resolve("snapshots"))
                     .doesNotExist();
         }
@@ -122,18 +148,34 @@ class BackupTest {
                     .as(err.toString())
                     .isZero();
             BlockingCache<String, String> cache = TestCluster.strings(client);
-            for (int key = 0; key < before; key++) {
-                assertThat(cache.get("key-" + key)).contains("value-" + key);
+            for (int first = 0; first < before; first += BATCH) {
+                assertThat(cache.getAll(batch(first).keySet()).done()).isEqualTo(batch(first));
             }
             assertThat(redis.say("HGETALL hash")).isEqualTo("[\"a\", \"1\", \"b\", \"2\"]");
             assertThat(redis.say("EXISTS removed")).isEqualTo("0");
             assertThat(redis.say("EXISTS cleared")).isEqualTo("1");
             redis.say("MURMUR CACHE orders");
             assertThat(redis.say("KEYS *")).isEqualTo("[\"set\"]");
-            assertThat(redis.say("STTL set MEMBERS 1 x")).matches("\\[(99\\d|1000)]");
+            long left = Long.parseLong(redis.say("STTL set MEMBERS 1 x").replaceAll("[\\[\\]]", ""));
+            assertThat(left)
+                    .isBetween(998 - Duration.between(start, Instant.now()).toSeconds(), 1000L);
             redis.say("SET new 1");
             assertThat(redis.say("TTL new")).isEqualTo("3600");
+            // The group may have been told of keys after the backup, which are gone now.
+            try (ChangeFeed<String, String> feed = audit(client)) {
+                assertThat(feed.next(Duration.ofMinutes(1))).first().isInstanceOf(EntryChange.StartedOver.class);
+            }
         }
+    }
+
+    private static Map<String, String> batch(int first) {
+        return IntStream.range(first, first + BATCH)
+                .boxed()
+                .collect(Collectors.toMap(i -> "key-" + i, "%0100d"::formatted));
+    }
+
+    private static ChangeFeed<String, String> audit(MurmurClient client) {
+        return client.cache("default", Codec.string(), Codec.string()).changes("audit");
     }
 
     @Test
@@ -182,6 +224,34 @@ class BackupTest {
                 assertThat(shard.ask(same -> pause.end()).get()).isEqualTo(!isTransfer);
             }
         }
+    }
+
+    @Test
+    void aNodeThatCouldNotRenewItsSnapshotEndsItsPauseAndMakesTheNextBackup() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a")) {
+            Node node = cluster.node("a");
+            JsonNode made = Http.json(post(node, "/snapshots"));
+            String snapshot = "/snapshots/" + made.path("id").asText();
+            Path table = node.configuration()
+                    .data()
+                    .resolve("tables")
+                    .resolve(made.at("/files/0/name").asText());
+            assertThat(post(node, snapshot + "/pause").statusCode()).isEqualTo(200);
+
+            Path away = Files.move(table, folder.resolve("away"));
+            assertThat(post(node, snapshot + "/renew").statusCode()).isEqualTo(500);
+            Files.move(away, table);
+
+            assertThat(post(node, snapshot + "/resume").statusCode()).isEqualTo(200);
+            post(node, snapshot + "/end");
+            assertThat(type(node, "backup", "create", backups()))
+                    .as(err.toString())
+                    .isZero();
+        }
+    }
+
+    private static HttpResponse<String> post(Node node, String path) throws IOException {
+        return Http.post(node, path, "{}", "application/json");
     }
 
     @Test
@@ -317,12 +387,44 @@ class BackupTest {
     }
 
     @Test
+    void nothingOfADamagedDumpFileIsWrittenAndAHugeSetIsLeftOutByName() throws Exception {
+        int members = (1 << 20) + 1;
+        // Version 9; a string, a set of empty members, a string; the end, and a checksum of 0, which says that there is
+        // none.
+        byte[] dump = ByteBuffer.allocate(members + 36)
+                .put("REDIS0009\0\1a\1x\2\1s\200".getBytes(StandardCharsets.ISO_8859_1))
+                .putInt(members)
+                .put(new byte[members])
+                .put("\0\1b\1y\377".getBytes(StandardCharsets.ISO_8859_1))
+                .array();
+        Path file = folder.resolve("dump.rdb");
+        try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            assertThat(type(cluster.node("a"), "import", file.toString())).isEqualTo(1);
+            assertThat(err.toString()).contains("there is no file " + file);
+
+            Files.write(file, Arrays.copyOf(dump, dump.length - 1));
+            assertThat(type(cluster.node("a"), "import", file.toString())).isEqualTo(1);
+            assertThat(redis.say("EXISTS a b")).isEqualTo("0");
+            assertThat(err.toString()).contains("nothing was written: " + file + " is damaged");
+
+            Files.write(file, dump);
+            assertThat(type(cluster.node("a"), "import", file.toString())).isEqualTo(1);
+            assertThat(err.toString()).contains("'s': a value with more than 1048576 elements");
+            assertThat(out.toString()).contains("2 keys were written");
+            assertThat(redis.say("MGET a b")).isEqualTo("[\"x\", \"y\"]");
+        }
+    }
+
+    @Test
     void aCacheIsRestoredAsItWasAtAMoment() throws Exception {
         Instant beforeTheMistake;
         Instant afterIt;
+        String script;
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             redis.say("MSET kept 1 changed 1 deleted 1");
+            script = redis.ask("SCRIPT", "LOAD", "return 7").replace("\"", "");
             follow(cluster.node("a"));
             assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
             redis.say("SET changed 2 EX 1000");
@@ -341,6 +443,8 @@ class BackupTest {
             assertThat(restore.applyAsInt(afterIt)).as(err.toString()).isZero();
             assertThat(redis.say("EXISTS kept hash deleted")).isEqualTo("0");
             assertThat(redis.say("GET changed")).isEqualTo("\"3\"");
+            assertThat(redis.say("EVALSHA " + script + " 0")).isEqualTo("7");
+            assertThat(out.toString()).contains("of a MULTI or script after that it may have a part");
 
             assertThat(restore.applyAsInt(beforeTheMistake)).as(err.toString()).isZero();
             assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");

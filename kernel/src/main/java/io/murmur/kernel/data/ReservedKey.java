@@ -28,4 +28,10 @@ public final class ReservedKey {
         byte[] bytes = key.bytes();
         return bytes.length > TAG_BYTES + 1 && bytes[0] == '{' && bytes[3] == '}' && bytes[TAG_BYTES] == 0;
     }
+
+    /** Returns the name in a key of which {@link #is} holds. */
+    public static String name(Key key) {
+        byte[] bytes = key.bytes();
+        return new String(bytes, TAG_BYTES + 1, bytes.length - TAG_BYTES - 1, StandardCharsets.US_ASCII);
+    }
 }

@@ -15,9 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 public record FollowerEntry<T>(Key key, Function<List<String>, T> fromLines, Function<T, List<String>> toLines) {
 
+    private static final String GROUP = "follower group";
+    private static final String SET_ASIDE = "set aside";
+
+    /** Returns whether a key is that of such an entry. */
+    public static boolean isKey(Key key) {
+        return ReservedKey.is(key)
+                && (ReservedKey.name(key).startsWith(GROUP)
+                        || ReservedKey.name(key).equals(SET_ASIDE));
+    }
+
     /** Returns the entry with the names of a cache's groups. */
     public static FollowerEntry<List<String>> groups(String cache) {
-        return new FollowerEntry<>(key(cache, "follower groups"), lines -> lines, names -> names);
+        return new FollowerEntry<>(key(cache, GROUP + "s"), lines -> lines, names -> names);
     }
 
     /**
@@ -29,13 +39,13 @@ public record FollowerEntry<T>(Key key, Function<List<String>, T> fromLines, Fun
         if (!CacheSettings.isValidName(name)) {
             throw new IllegalArgumentException("a group's name is 1 to 64 of a-z A-Z 0-9 . _ - but was '" + name + "'");
         }
-        return new FollowerEntry<>(key(cache, "follower group " + name), FollowerGroup::parse, FollowerGroup::lines);
+        return new FollowerEntry<>(key(cache, GROUP + " " + name), FollowerGroup::parse, FollowerGroup::lines);
     }
 
     /** Returns the entry with the keys that could not be written behind. */
     public static FollowerEntry<List<SetAsideKey>> setAside(String cache) {
         return new FollowerEntry<>(
-                key(cache, "set aside"),
+                key(cache, SET_ASIDE),
                 lines -> lines.stream()
                         .map(line -> SetAsideKey.parse(cache, line))
                         .toList(),

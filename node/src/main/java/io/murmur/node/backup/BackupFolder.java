@@ -150,11 +150,20 @@ public final class BackupFolder {
         byte[] from(long place) throws IOException, InterruptedException;
     }
 
+    /** Failure of the node that a file comes from, and not of this folder. */
+    public static final class SourceFailure extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private SourceFailure(@Nullable String message, @Nullable IOException cause) {
+            super(message, cause);
+        }
+    }
+
     /**
      * Fetches a file, unless it is there.
      *
      * @return how many bytes were fetched
-     * @throws IOException when what came is not what was promised
+     * @throws SourceFailure when a part did not come, or what came is not what was promised
      */
     public long fetch(SavedFile file, Parts parts) throws IOException, InterruptedException {
         Files.createDirectories(tables);
@@ -166,15 +175,28 @@ public final class BackupFolder {
         Files.deleteIfExists(part);
         Files.createFile(part);
         long bytes = 0;
-        for (byte[] next = parts.from(0); next.length > 0; next = parts.from(bytes)) {
-            Files.write(part, next, StandardOpenOption.APPEND);
-            bytes += next.length;
+        try {
+            for (byte[] next = next(parts, 0); next.length > 0; next = next(parts, bytes)) {
+                Files.write(part, next, StandardOpenOption.APPEND);
+                bytes += next.length;
+            }
+            if (!file.isAt(part)) {
+                throw new SourceFailure(
+                        file.name() + " came with a wrong checksum; it may be damaged at its node", null);
+            }
+            finish(part, whole);
+        } finally {
+            Files.deleteIfExists(part);
         }
-        if (!file.isAt(part)) {
-            throw new IOException(file.name() + " did not come as it is at its node; make the backup again");
-        }
-        finish(part, whole);
         return bytes;
+    }
+
+    private static byte[] next(Parts parts, long place) throws SourceFailure, InterruptedException {
+        try {
+            return parts.from(place);
+        } catch (IOException e) {
+            throw new SourceFailure(e.getMessage(), e);
+        }
     }
 
     /** Returns the files of a backup that are damaged or missing, with their paths. */

@@ -39,7 +39,8 @@ public final class EntryWriter {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final AtomicLong refused = new AtomicLong();
     private final AtomicReference<@Nullable String> firstRefused = new AtomicReference<>();
-    private long written;
+    private final AtomicLong written = new AtomicLong();
+    private long sent;
 
     public EntryWriter(MurmurClient client) {
         this.client = client;
@@ -66,11 +67,11 @@ public final class EntryWriter {
     /** As {@link #write}, over an older value: a key is deleted when it has no value, or one that has expired. */
     void replace(String cache, byte[] key, byte @Nullable [] value, long expiresAtMillis)
             throws IOException, InterruptedException {
-        long before = written;
+        long before = sent;
         if (value != null) {
             write(cache, key, value, expiresAtMillis);
         }
-        if (written == before) {
+        if (sent == before) {
             send(cache, key, 0, from -> from.delete(key, PATIENT));
         }
     }
@@ -85,12 +86,14 @@ public final class EntryWriter {
                 .whenComplete((receipt, thrown) -> {
                     if (cause(thrown) instanceof MurmurException.BadRequest why) {
                         refuse(key, String.valueOf(why.getMessage()));
+                    } else if (thrown == null) {
+                        written.incrementAndGet();
                     } else {
                         failure.compareAndSet(null, thrown);
                     }
                     free.release(permits);
                 });
-        written++;
+        sent++;
     }
 
     /** Takes note of an entry that no cluster with these limits takes; the others are written all the same. */
@@ -117,7 +120,7 @@ public final class EntryWriter {
         free.acquire(UNDER_WAY);
         free.release(UNDER_WAY);
         check();
-        return written - refused.get();
+        return written.get();
     }
 
     private void check() throws IOException {

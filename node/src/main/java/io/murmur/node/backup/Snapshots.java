@@ -88,10 +88,15 @@ public final class Snapshots {
         String id = String.format(Locale.ROOT, "%x-%d", nanos.getAsLong(), ++number);
         Snapshot next = new Snapshot(id, Files.createDirectories(folder.resolve(id)), nanos.getAsLong());
         last = next;
-        return save(next);
+        // After a failure the caller has no id by which it could end the snapshot.
+        return save(next).whenComplete((made, failure) -> {
+            if (failure != null) {
+                end(id);
+            }
+        });
     }
 
-    /** Makes a snapshot anew under its id, with all that this node has acknowledged by now. Throws when there is no such snapshot. */
+    /** Makes a snapshot anew under its id, with all that this node has acknowledged by now. Throws when there is no such snapshot. After a failure the id stays valid, so that the backup can end its pause. */
     public synchronized CompletableFuture<Made> renew(String id) throws IOException {
         if (last == null || !last.id.equals(id)) {
             throw new IOException("there is no snapshot '" + id + "'");
@@ -103,13 +108,7 @@ public final class Snapshots {
     }
 
     private CompletableFuture<Made> save(Snapshot snapshot) {
-        return store.save(snapshot.folder)
-                .whenComplete((files, failure) -> {
-                    if (failure != null) {
-                        end(snapshot.id);
-                    }
-                })
-                .thenApply(files -> new Made(snapshot.id, files));
+        return store.save(snapshot.folder).thenApply(files -> new Made(snapshot.id, files));
     }
 
     /** Returns whether the snapshot of this id is there. */

@@ -11,10 +11,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,6 +49,7 @@ final class BackupCreateCommand implements Callable<Integer> {
     private NodeHttp node = new NodeHttp();
 
     private long keptNanos = System.nanoTime();
+    private long fetchedBytes;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -54,75 +59,103 @@ final class BackupCreateCommand implements Callable<Integer> {
         String name = Backup.nameAt(moment);
         ClusterPage cluster = node.cluster();
         ArrayNode caches = (ArrayNode) node.caches().path("caches");
-        try (ClusterSnapshots made = new ClusterSnapshots(node)) {
-            List<Snapshot> snapshots = made.make(cluster);
-            Map<String, String> missing = made.missing();
+        // Before the snapshots: nodes that become owners later may not have had the data when they made theirs.
+        BackupOwners owners = BackupOwners.ofRing(node.ring());
+        Function<Set<String>, Optional<String>> lacking = away -> cacheThatLacksOwners(owners, caches, cluster, away);
+        try (ClusterSnapshots made =
+                new ClusterSnapshots(node, away -> lacking.apply(away).isEmpty())) {
+            Queue<Snapshot> unfetched = new ArrayDeque<>(made.make(cluster));
             Duration spread = Duration.between(moment, Instant.now());
-            BackupOwners owners = BackupOwners.ofRing(node.ring());
-            checkOwners(owners, caches, cluster, missing);
-            missing.forEach((member, why) -> out.println("without " + member + ": " + why));
-            long[] fetched = {0};
             List<SavedFile> files = new ArrayList<>();
-            for (Snapshot snapshot : snapshots) {
-                for (JsonNode line : snapshot.page().path("files")) {
-                    keep(snapshots);
-                    files.add(fetch(backups, snapshot, line, fetched, snapshots));
-                }
+            int nodes = 0;
+            while (!unfetched.isEmpty()
+                    && lacking.apply(made.missing().keySet()).isEmpty()) {
+                nodes += fetchNext(backups, made, unfetched, files) ? 1 : 0;
             }
+            Optional<String> cache = lacking.apply(made.missing().keySet());
+            if (cache.isPresent()) {
+                throw new IOException("no backup was made: of some keys of cache '" + cache.get()
+                        + "' too many owners are missing: " + made.missing());
+            }
+            made.missing().forEach((member, why) -> out.println("without " + member + ": " + why));
             Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, spread);
             backups.write(backup);
-            out.println(name + ": " + snapshots.size() + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
-                    + TextTable.bytes(fetched[0]) + " were fetched; changes of several keys waited for "
+            out.println(name + ": " + nodes + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
+                    + TextTable.bytes(fetchedBytes) + " were fetched; changes of several keys waited for "
                     + made.pause().toMillis() + " ms");
         }
         out.flush();
         return 0;
     }
 
-    /** A write is at a majority of its owners: of each key one of these has to be among those who answer. */
-    private static void checkOwners(
-            BackupOwners owners, JsonNode caches, ClusterPage cluster, Map<String, String> missing) throws IOException {
+    /** Returns a cache of which these nodes may be the only ones to have a write that a majority of owners has acknowledged. */
+    private static Optional<String> cacheThatLacksOwners(
+            BackupOwners owners, JsonNode caches, ClusterPage cluster, Set<String> missing) {
         List<String> away = cluster.nodes().stream()
-                .filter(line -> missing.containsKey(line.name()))
+                .filter(line -> missing.contains(line.name()))
                 .map(ClusterPage.Line::id)
                 .toList();
         for (JsonNode cache : caches) {
             if (owners.areTooMany(away, cache.path("replicas").asInt())) {
-                throw new IOException("no backup was made: of some keys of cache '"
-                        + cache.path("name").asText() + "' too many owners are missing: " + missing);
+                return Optional.of(cache.path("name").asText());
             }
         }
+        return Optional.empty();
     }
 
-    /** A node ends a snapshot of which it hears nothing for 2 min, and the others may take longer. */
-    private void keep(List<Snapshot> snapshots) throws IOException, InterruptedException {
+    /** Fetches the files of the next snapshot and adds them to a list. Returns false, and adds none, when its node does not give them all. */
+    private boolean fetchNext(
+            BackupFolder backups, ClusterSnapshots made, Queue<Snapshot> unfetched, List<SavedFile> files)
+            throws IOException, InterruptedException {
+        Snapshot snapshot = unfetched.element();
+        List<SavedFile> fetched = new ArrayList<>();
+        try {
+            for (JsonNode line : snapshot.page().path("files")) {
+                keep(made, unfetched);
+                if (!made.counts(snapshot)) {
+                    return false;
+                }
+                String name = line.path("name").asText();
+                int checksum = (int) line.path("crc32c").asLong();
+                String kept = Backup.nameOf(snapshot.member().id(), checksum, name);
+                SavedFile file = new SavedFile(kept, line.path("bytes").asLong(), checksum);
+                fetchedBytes += backups.fetch(file, from -> {
+                    keep(made, unfetched);
+                    return node.snapshotPart(snapshot.at(), snapshot.id(), name, from);
+                });
+                fetched.add(file);
+            }
+        } catch (BackupFolder.SourceFailure e) {
+            made.leaveOut(snapshot.member(), e);
+        } finally {
+            unfetched.remove();
+        }
+        if (made.counts(snapshot)) {
+            files.addAll(fetched);
+        }
+        return made.counts(snapshot);
+    }
+
+    /** Tells nodes that their snapshots are still wanted: a node ends a snapshot of which it hears nothing for 2 min. */
+    private void keep(ClusterSnapshots made, Queue<Snapshot> unfetched) throws InterruptedException {
         long now = System.nanoTime();
         if (now - keptNanos < KEEP_EVERY.toNanos()) {
             return;
         }
         keptNanos = now;
-        for (Snapshot snapshot : snapshots) {
+        for (Snapshot snapshot : unfetched) {
             JsonNode file = snapshot.page().path("files").path(0);
-            if (!file.isMissingNode()) {
-                node.snapshotPart(
-                        snapshot.at(),
-                        snapshot.id(),
-                        file.path("name").asText(),
-                        file.path("bytes").asLong());
+            if (made.counts(snapshot) && !file.isMissingNode()) {
+                try {
+                    node.snapshotPart(
+                            snapshot.at(),
+                            snapshot.id(),
+                            file.path("name").asText(),
+                            file.path("bytes").asLong());
+                } catch (IOException e) {
+                    made.leaveOut(snapshot.member(), e);
+                }
             }
         }
-    }
-
-    private SavedFile fetch(BackupFolder backups, Snapshot snapshot, JsonNode line, long[] fetched, List<Snapshot> all)
-            throws IOException, InterruptedException {
-        String name = line.path("name").asText();
-        int checksum = (int) line.path("crc32c").asLong();
-        String kept = Backup.nameOf(snapshot.member().id(), checksum, name);
-        SavedFile file = new SavedFile(kept, line.path("bytes").asLong(), checksum);
-        fetched[0] += backups.fetch(file, from -> {
-            keep(all);
-            return node.snapshotPart(snapshot.at(), snapshot.id(), name, from);
-        });
-        return file;
     }
 }

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.ReservedKey;
+import io.murmur.kernel.feed.FollowerEntry;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
@@ -59,7 +62,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             names = "--to",
             paramLabel = "MOMENT",
             description =
-                    "as it was then, such as 2026-12-24T18:30:00Z: the last backup before, and what backup follow has saved since")
+                    "as it was then, such as 2026-12-24T18:30:00Z: the last backup before, and what backup follow has saved since; a MULTI of the last seconds may be restored in part")
     private @Nullable OffsetDateTime moment;
 
     @Override
@@ -83,8 +86,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             EntryWriter writer = new EntryWriter(client);
             backups.read(backup, tables -> {
                 tables.each(entry -> {
-                    if (!isWanted(entry.key().cache())
-                            || startedOver.contains(entry.key().cache())) {
+                    if (!isRestored(entry.key(), startedOver)) {
                         return;
                     }
                     Cell.Live value = SavedValue.of(entry.key(), entry.cell(), tables::get);
@@ -100,13 +102,24 @@ final class BackupRestoreCommand implements Callable<Integer> {
             });
         }
         out.println(backup.name() + ": " + written[0] + " entries were written");
-        replays.forEach(replay ->
-                out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()));
+        replays.forEach(
+                replay -> out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()
+                        + (replay.segments().isEmpty() ? "" : "; of a MULTI or script after that it may have a part")));
         out.flush();
         if (refusals[0] != null) {
             throw new IOException(refusals[0]);
         }
         return 0;
+    }
+
+    /**
+     * Returns whether a key of the backup is written. Positions of followers are not: a follower would go on as if it had not been told of anything since the backup.
+     *
+     * @param startedOver caches whose entries all come from saved changes; those have no scripts
+     */
+    private boolean isRestored(Key key, Set<String> startedOver) {
+        return isWanted(key.cache())
+                && (ReservedKey.is(key) ? !FollowerEntry.isKey(key) : !startedOver.contains(key.cache()));
     }
 
     private boolean isWanted(String named) {

@@ -4,23 +4,35 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Snapshots of all nodes for one backup, made within a pause of changes of several keys ({@link io.murmur.quorum.DecisionPause}). A node that fails at any step is
- * left out. The nodes keep the files until this is closed.
+ * left out. So is a node that holds up the pause when the backup can do without it. The nodes keep the files until this is closed.
  */
 final class ClusterSnapshots implements AutoCloseable {
 
+    /** Time for the last nodes to answer a step, once enough others have. Twice this time has to fit into a pause, which nodes end after 5 s. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
     private final NodeHttp node;
-    private final Map<String, String> missing = new LinkedHashMap<>();
+    private final Predicate<Set<String>> canDoWithout;
+    private final Map<String, String> missing = new TreeMap<>();
     private List<Snapshot> begun = List.of();
     private Duration pause = Duration.ZERO;
 
@@ -41,31 +53,42 @@ final class ClusterSnapshots implements AutoCloseable {
         Snapshot take(T of) throws IOException, InterruptedException;
     }
 
-    ClusterSnapshots(NodeHttp node) {
+    /** @param canDoWithout whether a backup is whole without the nodes of these names */
+    ClusterSnapshots(NodeHttp node, Predicate<Set<String>> canDoWithout) {
         this.node = node;
+        this.canDoWithout = canDoWithout;
     }
 
-    /** Returns the snapshots that count. Each step ends at all nodes before the next one begins. */
+    /** Returns the snapshots that count. Each step ends at all nodes that are not left out before the next one begins. */
     List<Snapshot> make(ClusterPage cluster) throws InterruptedException {
         List<ClusterPage.Line> members = cluster.nodes().stream()
                 .filter(line -> !line.role().equals("none"))
                 .toList();
         // These first snapshots write the memtables to disk and find the nodes that are away. So the pause is short.
-        begun = atOnce(members, member -> member, member -> {
+        begun = atOnce(members, member -> member, late -> false, member -> {
             String at = node.addressOf(cluster, member);
             return new Snapshot(member, at, node.makeSnapshot(at));
         });
         long pausedNanos = System.nanoTime();
-        List<Snapshot> paused = tell(begun, "pause");
+        List<Snapshot> paused = tell(begun, "pause", canDoWithout);
         List<Snapshot> renewed = atOnce(
                 paused,
                 Snapshot::member,
+                canDoWithout,
                 one -> new Snapshot(one.member, one.at, node.stepOfSnapshot(one.at, one.id(), "renew")));
-        tell(paused, "resume");
+        tell(paused, "resume", canDoWithout);
         pause = Duration.ofNanos(System.nanoTime() - pausedNanos);
-        return renewed.stream()
-                .filter(one -> !missing.containsKey(one.member.name()))
-                .toList();
+        return renewed.stream().filter(this::counts).toList();
+    }
+
+    /** Returns whether a snapshot's node has not been left out. */
+    boolean counts(Snapshot snapshot) {
+        return !missing.containsKey(snapshot.member.name());
+    }
+
+    /** Leaves a node out of the backup. */
+    void leaveOut(ClusterPage.Line member, Throwable why) {
+        missing.putIfAbsent(member.name(), String.valueOf(why.getMessage()));
     }
 
     /** Returns by name the nodes that are left out, and why. */
@@ -78,28 +101,53 @@ final class ClusterSnapshots implements AutoCloseable {
         return pause;
     }
 
-    private List<Snapshot> tell(List<Snapshot> snapshots, String step) throws InterruptedException {
-        return atOnce(snapshots, Snapshot::member, one -> {
+    private List<Snapshot> tell(List<Snapshot> snapshots, String step, Predicate<Set<String>> mayLeaveOut)
+            throws InterruptedException {
+        return atOnce(snapshots, Snapshot::member, mayLeaveOut, one -> {
             node.stepOfSnapshot(one.at, one.id(), step);
             return one;
         });
     }
 
-    /** Takes a step at all nodes at once, and returns the snapshots of those that did not fail. */
-    private <T> List<Snapshot> atOnce(List<T> all, Function<T, ClusterPage.Line> memberOf, Step<T> step)
+    /**
+     * Takes a step at all nodes at once, and returns the snapshots of those that did not fail.
+     *
+     * @param mayLeaveOut given the names of the nodes that are missing or have not answered yet: whether to wait no longer than {@link #GRACE} for them
+     */
+    private <T> List<Snapshot> atOnce(
+            List<T> all, Function<T, ClusterPage.Line> memberOf, Predicate<Set<String>> mayLeaveOut, Step<T> step)
             throws InterruptedException {
+        IdentityHashMap<Future<Snapshot>, ClusterPage.Line> waiting = new IdentityHashMap<>();
         List<Snapshot> done = new ArrayList<>();
-        Map<String, Future<Snapshot>> asked = new LinkedHashMap<>();
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            all.forEach(one -> asked.put(memberOf.apply(one).name(), threads.submit(() -> step.take(one))));
-            for (Map.Entry<String, Future<Snapshot>> one : asked.entrySet()) {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            CompletionService<Snapshot> answers = new ExecutorCompletionService<>(threads);
+            all.forEach(one -> waiting.put(answers.submit(() -> step.take(one)), memberOf.apply(one)));
+            long graceEndNanos = System.nanoTime() + GRACE.toNanos();
+            while (!waiting.isEmpty()) {
+                Set<String> absent = new HashSet<>(missing.keySet());
+                waiting.values().forEach(member -> absent.add(member.name()));
+                Future<Snapshot> answer;
+                if (mayLeaveOut.test(absent)) {
+                    answer = answers.poll(graceEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                } else {
+                    answer = answers.take();
+                    graceEndNanos = System.nanoTime() + GRACE.toNanos();
+                }
+                if (answer == null) {
+                    String why = "it did not answer within " + GRACE.toSeconds() + " s of the others";
+                    waiting.values().forEach(member -> missing.putIfAbsent(member.name(), why));
+                    break;
+                }
+                ClusterPage.Line member = Objects.requireNonNull(waiting.remove(answer));
                 try {
-                    done.add(one.getValue().get());
+                    done.add(answer.get());
                 } catch (ExecutionException e) {
-                    Throwable why = e.getCause();
-                    missing.putIfAbsent(one.getKey(), String.valueOf((why == null ? e : why).getMessage()));
+                    leaveOut(member, Objects.requireNonNullElse(e.getCause(), e));
                 }
             }
+        } finally {
+            threads.shutdownNow();
         }
         return done;
     }
@@ -108,7 +156,7 @@ final class ClusterSnapshots implements AutoCloseable {
     @Override
     public void close() {
         try {
-            tell(begun, "end");
+            tell(begun, "end", late -> true);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

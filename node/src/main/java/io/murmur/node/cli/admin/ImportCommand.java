@@ -4,6 +4,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.node.backup.EntryWriter;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.command.DumpedValue;
+import io.murmur.node.redis.dump.DumpException;
 import io.murmur.node.redis.dump.RdbFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -69,22 +70,32 @@ public final class ImportCommand implements Callable<Integer> {
         Map<String, Long> left;
         @Nullable String refusals;
         node.cache(cache);
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20);
+        check();
+        try (InputStream in = open();
                 MurmurClient client = node.client()) {
             EntryWriter writer = new EntryWriter(client);
             RdbFile dump = new RdbFile(in, MOST_BYTES);
-            dump.each((from, key, value, expiresAtMillis) -> {
-                if (from != database) {
-                    others.merge(from, 1L, Long::sum);
-                    return;
-                }
-                try {
-                    DumpedValue held = DumpedValue.of(value);
-                    writer.write(cache, key, held.value(), Math.min(expiresAtMillis, held.lastExpiresAtMillis()));
-                } catch (CommandRefusal e) {
-                    writer.refuse(key, String.valueOf(e.getMessage()));
-                }
-            });
+            dump.each(
+                    (from, key, value, expiresAtMillis) -> {
+                        if (from != database) {
+                            others.merge(from, 1L, Long::sum);
+                            return;
+                        }
+                        try {
+                            DumpedValue held = DumpedValue.of(value);
+                            writer.write(
+                                    cache, key, held.value(), Math.min(expiresAtMillis, held.lastExpiresAtMillis()));
+                        } catch (CommandRefusal e) {
+                            writer.refuse(key, String.valueOf(e.getMessage()));
+                        }
+                    },
+                    (from, key, why) -> {
+                        if (from == database) {
+                            writer.refuse(key, why);
+                        } else {
+                            others.merge(from, 1L, Long::sum);
+                        }
+                    });
             written = writer.finish();
             left = dump.left();
             refusals = writer.refusals();
@@ -98,5 +109,24 @@ public final class ImportCommand implements Callable<Integer> {
             throw new IOException(refusals);
         }
         return 0;
+    }
+
+    private InputStream open() throws IOException {
+        return new BufferedInputStream(Files.newInputStream(file), 1 << 20);
+    }
+
+    /** Reads the whole file before anything is written: damage shows only by the checksum at its end. A pipe can be read only once, and is not checked. */
+    private void check() throws IOException, InterruptedException {
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
+            throw new IOException("there is no file " + file + " that this user may read");
+        }
+        if (Files.isRegularFile(file)) {
+            try (InputStream in = open()) {
+                new RdbFile(in, MOST_BYTES).each((from, key, value, expiresAtMillis) -> {}, (from, key, why) -> {});
+            } catch (DumpException e) {
+                throw new IOException(
+                        "nothing was written: " + file + " is damaged or cannot be read here: " + e.getMessage(), e);
+            }
+        }
     }
 }

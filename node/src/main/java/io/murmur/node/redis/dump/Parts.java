@@ -14,15 +14,10 @@ final class Parts {
     private final List<byte[]> all = new ArrayList<>();
 
     void add(byte[] part) throws DumpException {
-        check(all.size() + 1L);
-        all.add(part);
-    }
-
-    /** @throws DumpException when these are more than a value may have */
-    static void check(long count) throws DumpException {
-        if (count > MOST) {
-            throw new DumpException("a value with more than " + MOST + " elements");
+        if (all.size() == MOST) {
+            throw new DumpException.TooManyElements();
         }
+        all.add(part);
     }
 
     void add(long number) throws DumpException {

@@ -1,6 +1,7 @@
 package io.murmur.node.redis.dump;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class RdbFile {
 
     private static final int MAGIC_BYTES = 9;
+
+    /** Of a key in an error. */
+    private static final int SHOWN_BYTES = 200;
 
     /** From here on there is a checksum at the end. */
     private static final String FIRST_SUMMED = "REDIS0005";
@@ -59,6 +63,11 @@ public final class RdbFile {
                 throws IOException, InterruptedException;
     }
 
+    /** What is done with a key whose value has too many elements to be read. */
+    public interface Refusals {
+        void take(long database, byte[] key, String why);
+    }
+
     /** Returns what was passed by, and how often. */
     public Map<String, Long> left() {
         return left;
@@ -69,7 +78,7 @@ public final class RdbFile {
      *
      * @throws DumpException when the file is damaged, or has something that is not known here
      */
-    public void each(Each each) throws IOException, InterruptedException {
+    public void each(Each each, Refusals refusals) throws IOException, InterruptedException {
         String magic = new String(in.readBytes(MAGIC_BYTES), US_ASCII);
         if (!magic.matches("REDIS(?!0000)\\d{4}|VALKEY\\d{3}")) {
             throw new DumpException("this is no dump file of Redis or Valkey: it begins with '" + magic + "'");
@@ -113,7 +122,15 @@ public final class RdbFile {
                 default -> {
                     in.beginValue();
                     byte[] key = in.readString();
-                    RedisValue value = value(type);
+                    RedisValue value = null;
+                    try {
+                        value = value(type);
+                    } catch (DumpException.TooManyElements e) {
+                        refusals.take(database, key, String.valueOf(e.getMessage()));
+                    } catch (DumpException e) {
+                        throw new DumpException("key '" + new String(key, 0, Math.min(key.length, SHOWN_BYTES), UTF_8)
+                                + "': " + e.getMessage());
+                    }
                     if (value != null) {
                         each.take(database, key, value, expiresAtMillis);
                     }

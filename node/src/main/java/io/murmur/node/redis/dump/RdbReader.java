@@ -55,13 +55,6 @@ final class RdbReader {
         return length(first);
     }
 
-    /** Returns how many elements follow, no more than a value may have. */
-    int readCount() throws IOException {
-        long count = readLength();
-        Parts.check(count);
-        return (int) count;
-    }
-
     /** Passes a length by, which may be one that stands for none. */
     void skipLength() throws IOException {
         anyLength(readByte());

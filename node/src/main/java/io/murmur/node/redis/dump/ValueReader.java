@@ -81,11 +81,30 @@ final class ValueReader {
 
     /** Returns as many strings as the number in front of them says, or a multiple of it. */
     private List<byte[]> strings(int times) throws IOException {
-        List<byte[]> strings = new ArrayList<>();
-        for (int left = in.readCount() * times; left > 0; left--) {
-            strings.add(in.readString());
+        return counted(times, in::readString);
+    }
+
+    /** How the next element is read. */
+    private interface Next<T> {
+        T read() throws IOException;
+    }
+
+    /** Returns as many elements as the number in front of them says, or a multiple of it. Too many are read to their end, and not kept. */
+    private <T> List<T> counted(int times, Next<T> next) throws IOException {
+        long count = in.readLength();
+        List<T> elements = new ArrayList<>();
+        for (long left = count; left > 0; left--) {
+            for (int i = 0; i < times; i++) {
+                T element = next.read();
+                if (count <= Parts.MOST) {
+                    elements.add(element);
+                }
+            }
         }
-        return strings;
+        if (count > Parts.MOST) {
+            throw new DumpException.TooManyElements();
+        }
+        return elements;
     }
 
     private List<byte[]> packed(Packing packing) throws IOException {
@@ -95,22 +114,23 @@ final class ValueReader {
     }
 
     private List<byte[]> nodes(boolean areListpacks) throws IOException {
+        List<ListNode> nodes = counted(1, () -> new ListNode(areListpacks ? in.readLength() : PACKED, in.readString()));
         Parts parts = new Parts();
-        for (int left = in.readCount(); left > 0; left--) {
-            long container = areListpacks ? in.readLength() : PACKED;
-            byte[] node = in.readString();
-            if (container == PLAIN) {
-                parts.add(node);
-            } else if (container != PACKED) {
+        for (ListNode node : nodes) {
+            if (node.container == PLAIN) {
+                parts.add(node.bytes);
+            } else if (node.container != PACKED) {
                 throw DumpException.damaged();
             } else if (areListpacks) {
-                Listpack.read(node, parts);
+                Listpack.read(node.bytes, parts);
             } else {
-                Ziplist.read(node, parts);
+                Ziplist.read(node.bytes, parts);
             }
         }
         return parts.all();
     }
+
+    private record ListNode(long container, byte[] bytes) {}
 
     // ---- sets
 
@@ -122,12 +142,10 @@ final class ValueReader {
     /** Times are written as those of a hash. */
     private RedisValue expiringSet() throws IOException {
         long first = in.readNumber(Long.BYTES);
-        List<Member> members = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
+        return new RedisValue.Members(counted(1, () -> {
             long expiresAtMillis = timeBehind(first);
-            members.add(new Member(in.readString(), expiresAtMillis));
-        }
-        return new RedisValue.Members(members);
+            return new Member(in.readString(), expiresAtMillis);
+        }));
     }
 
     /** A member and a time in turn; 0 is none. */
@@ -145,13 +163,10 @@ final class ValueReader {
     // ---- sorted sets
 
     private RedisValue scored(boolean areBinary) throws IOException {
-        List<ScoredMember> scored = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
+        return new RedisValue.SortedMembers(counted(1, () -> {
             byte[] member = in.readString();
-            double score = areBinary ? Double.longBitsToDouble(in.readNumber(Long.BYTES)) : scoreBehindLength();
-            scored.add(member(member, score));
-        }
-        return new RedisValue.SortedMembers(scored);
+            return member(member, areBinary ? Double.longBitsToDouble(in.readNumber(Long.BYTES)) : scoreBehindLength());
+        }));
     }
 
     private double scoreBehindLength() throws IOException {
@@ -234,17 +249,8 @@ final class ValueReader {
         });
     }
 
-    /** How the next field is read. */
-    private interface NextField {
-        Field read() throws IOException;
-    }
-
-    private RedisValue fields(NextField next) throws IOException {
-        List<Field> fields = new ArrayList<>();
-        for (int left = in.readCount(); left > 0; left--) {
-            fields.add(next.read());
-        }
-        return new RedisValue.Fields(fields);
+    private RedisValue fields(Next<Field> next) throws IOException {
+        return new RedisValue.Fields(counted(1, next));
     }
 
     /** A field, a value and a time in turn; 0 is none. */

@@ -92,9 +92,9 @@ final class DumpPayloadTest {
                 "00 c3 02 80 7fffffff 0061               | a value of more than 1048576 bytes",
                 "00 c3 02 03 0061                        | Bad data format",
                 // A list, a set, a hash of 2^32 - 1 elements.
-                "01 80 ffffffff 00                       | a value with more than 1048576 elements",
-                "02 80 ffffffff 00                       | a value with more than 1048576 elements",
-                "04 80 ffffffff 00                       | a value with more than 1048576 elements",
+                "01 80 ffffffff 00                       | Bad data format",
+                "02 80 ffffffff 00                       | Bad data format",
+                "04 80 ffffffff 00                       | Bad data format",
                 // 1,000,000 of which none has come.
                 "04 80 000f4240                          | Bad data format",
                 // A score that is no number.

@@ -26,8 +26,12 @@ final class RdbFileTest {
             throws IOException, InterruptedException {
         Map<String, Long> keys = new TreeMap<>();
         RdbFile dump = new RdbFile(new ByteArrayInputStream(file), 1 << 20);
-        dump.each((database, key, value, expiresAtMillis) -> keys.put(
-                database + " " + new String(key, UTF_8) + " " + value.getClass().getSimpleName(), expiresAtMillis));
+        dump.each(
+                (database, key, value, expiresAtMillis) -> keys.put(
+                        database + " " + new String(key, UTF_8) + " "
+                                + value.getClass().getSimpleName(),
+                        expiresAtMillis),
+                (database, key, why) -> left.put(new String(key, UTF_8) + ": " + why, database));
         left.putAll(dump.left());
         return keys;
     }

@@ -1,0 +1,166 @@
+package io.murmur.node.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.murmur.node.backup.Backup;
+import io.murmur.node.backup.BackupFolder;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Backups of three HTTP ports that fail where they are told to. Each has two files, and all own the only partition. */
+@Timeout(20)
+class BackupCreateCommandTest {
+
+    private static final String CONTENT = "table";
+
+    @TempDir
+    private Path folder = Path.of(".");
+
+    private final Map<String, HttpServer> servers = new TreeMap<>();
+    private final StringWriter out = new StringWriter();
+
+    /** A request is a node's name and the last part of the path, as "c renew". */
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+
+    private final Set<String> hanging = ConcurrentHashMap.newKeySet();
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+    private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+
+    @AfterEach
+    void stop() {
+        servers.values().forEach(server -> server.stop(0));
+    }
+
+    private int create() throws IOException {
+        for (String name : List.of("a", "b", "c")) {
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server.createContext("/", exchange -> answer(name, exchange));
+            servers.put(name, server);
+        }
+        servers.values().forEach(HttpServer::start);
+        return new CommandLine(new BackupCreateCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(out))
+                .execute(folder.toString(), "--token", "any", "--http", address("a"));
+    }
+
+    private String address(String name) {
+        return "127.0.0.1:"
+                + Objects.requireNonNull(servers.get(name)).getAddress().getPort();
+    }
+
+    private void answer(String name, HttpExchange exchange) throws IOException {
+        String last = exchange.getRequestURI().getPath().replaceAll(".*/", "");
+        String request = name + " " + last;
+        requests.add(request);
+        if (hanging.contains(request)) {
+            return;
+        }
+        String page = switch (last) {
+            case "cluster" -> "{'node': 'a', 'nodes': [" + members() + "]}";
+            case "caches" -> "{'caches': [{'name': 'default', 'replicas': 3}]}";
+            // The ring changes while the snapshots are made.
+            case "ring" ->
+                requests.contains("a snapshots") ? "{'owners': [['d', 'e', 'f']]}" : "{'owners': [['a', 'b', 'c']]}";
+            case "snapshots", "renew" -> "{'id': '1', 'files': [" + file("1.mapdb") + ", " + file("1.facts") + "]}";
+            case "1.mapdb", "1.facts" ->
+                !exchange.getRequestURI().getQuery().equals("from=0")
+                        ? ""
+                        : damaged.contains(request) ? "cable" : CONTENT;
+            default -> "{}";
+        };
+        boolean fails = failing.contains(request);
+        byte[] bytes =
+                (fails ? "{'error': 'no room'}" : page).replace('\'', '"').getBytes(UTF_8);
+        exchange.sendResponseHeaders(fails ? 500 : 200, bytes.length == 0 ? -1 : bytes.length);
+        exchange.getResponseBody().write(bytes);
+        exchange.close();
+    }
+
+    private String members() {
+        return servers.keySet().stream()
+                .map(name -> "{'name': '%s', 'id': '%s', 'role': 'member', 'http': '%s'}"
+                        .formatted(name, name, address(name)))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String file(String name) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(CONTENT.getBytes(UTF_8));
+        return "{'name': '%s', 'bytes': %d, 'crc32c': %d}".formatted(name, CONTENT.length(), checksum.getValue());
+    }
+
+    private void assertMadeWithoutB(String why) throws IOException {
+        assertThat(create()).as(out.toString()).isZero();
+        assertThat(out.toString()).containsPattern("without b: .*" + why).contains("2 nodes");
+        Backup backup = new BackupFolder(folder).read(null);
+        assertThat(backup.files())
+                .extracting(file -> file.name().charAt(0))
+                .containsExactlyInAnyOrder('a', 'a', 'c', 'c');
+        assertThat(new BackupFolder(folder).damaged(backup)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b pause", "b renew"})
+    void aNodeThatHangsDoesNotHoldUpThePauseOfTheOthers(String request) throws IOException {
+        hanging.add(request);
+
+        assertMadeWithoutB("did not answer within 2 s of the others");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b renew", "b resume", "b 1.facts"})
+    void aNodeThatFailsIsLeftOutAndStillToldToGoOn(String request) throws IOException {
+        failing.add(request);
+
+        assertMadeWithoutB("no room");
+        assertThat(requests).contains("b resume", "b end");
+    }
+
+    @Test
+    void aNodeWithADamagedTableIsLeftOut() throws IOException {
+        damaged.add("b 1.facts");
+
+        assertMadeWithoutB("1.facts came with a wrong checksum");
+    }
+
+    @Test
+    void noBackupIsMadeWhenASecondOwnerFailsWhileItsFilesAreFetched() throws IOException {
+        failing.addAll(List.of("b renew", "c 1.facts"));
+
+        assertThat(create()).isEqualTo(1);
+        assertThat(out.toString()).contains("no backup was made: of some keys of cache 'default'");
+        assertThat(new BackupFolder(folder).names()).isEmpty();
+    }
+
+    @Test
+    void theOwnersAreThoseFromBeforeTheSnapshots() throws IOException {
+        assertThat(create()).as(out.toString()).isZero();
+
+        assertThat(new BackupFolder(folder).read(null).owners().isOwner("a", 0, 3))
+                .isTrue();
+    }
+}
