@@ -67,6 +67,10 @@ final class Links {
      * before are on their way to, else each in turn. */
     @Nullable
     Link choose(PendingCall call, @Nullable Ring known, long nowNanos) {
+        if (known == null && call.isWrite) {
+            // A write has no version until the first ring has brought the cluster's time.
+            return null;
+        }
         Link preferred = call.preferred;
         if (preferred != null && call.attempts == 0 && preferred.isReady() && !preferred.isRetired()) {
             return preferred;

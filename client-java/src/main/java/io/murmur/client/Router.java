@@ -205,7 +205,7 @@ final class Router implements Link.Listener {
         } else if (left <= 0) {
             fail(call, links.unreachable("no node could be reached in time", call.effect()));
         } else {
-            if (call.isWrite && call.version == null) {
+            if (call.isWrite && call.version == null && known.ring() != null) {
                 call.begin(call.isAtomic ? stamps.name(now) : stamps.next(nameFor(call), now), now);
             }
             Link link = links.choose(call, known.ring(), now);

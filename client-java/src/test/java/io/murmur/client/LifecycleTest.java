@@ -46,6 +46,23 @@ class LifecycleTest {
     // Connecting.
 
     @Test
+    void aWriteWaitsForTheFirstRingWhichBringsTheTimeForItsVersion() {
+        try (FakeCluster starting = FakeCluster.of(1)) {
+            FakeNode node = starting.node(1);
+            node.when(ClientRequest.GetRing.class, node.hold());
+            Cache<String, String> early = FakeCluster.texts(starting.client(MurmurClient.Builder::startWithoutNodes));
+
+            CompletableFuture<Receipt> put = early.put("k", "v");
+            early.get("k").join();
+
+            assertThat(node.received(ClientRequest.Put.class)).isEmpty();
+            node.behave();
+            node.serveHeld();
+            assertThat(put).succeedsWithin(FakeCluster.PATIENCE);
+        }
+    }
+
+    @Test
     void aSeedThatIsDownIsNamed() {
         node.close();
 
