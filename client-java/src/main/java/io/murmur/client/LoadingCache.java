@@ -1,5 +1,6 @@
 package io.murmur.client;
 
+import io.murmur.client.LoadingState.Load;
 import io.murmur.client.LoadingState.Outcome;
 import io.murmur.client.NearSource.Found;
 import io.murmur.kernel.Clock;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -144,6 +146,11 @@ public final class LoadingCache<K, V> {
 
     /** @param by null when nothing is to be loaded */
     private Found<V> find(K key, @Nullable CacheLoader<? super K, V> by) {
+        return find(key, by, false);
+    }
+
+    /** @param hasWaited whether this caller has waited for a load already: each later load began after its call, and is new enough */
+    private Found<V> find(K key, @Nullable CacheLoader<? super K, V> by, boolean hasWaited) {
         byte[] name = keys.encode(key);
         Read<byte[]> read;
         try {
@@ -151,11 +158,11 @@ public final class LoadingCache<K, V> {
             read = stored.read(name);
             shared.outage.over();
         } catch (MurmurException e) {
-            throwUnlessAway(e);
+            throwUnlessAway(e, name);
             if (by == null) {
                 throw e;
             }
-            return once(key, by, () -> new Outcome<>(loaded(key, by).found(), true));
+            return once(key, by, hasWaited, () -> new Outcome<>(loaded(key, by).found(), false));
         }
         byte[] entry = by == null && isStale(read) ? null : read.value().orElse(null);
         Found<V> found = entry == null ? null : found(name, entry);
@@ -164,7 +171,7 @@ public final class LoadingCache<K, V> {
             return found == null ? Found.nothing() : found;
         }
         if (entry == null || found == null) {
-            return once(key, by, () -> load(key, name, by));
+            return once(key, by, hasWaited, () -> load(key, name, by));
         }
         if (isDue(read)) {
             refresh(key, name, entry, by);
@@ -196,8 +203,8 @@ public final class LoadingCache<K, V> {
     }
 
     /** A wrong call is wrong as well when the cluster answers. */
-    private void throwUnlessAway(MurmurException e) {
-        shared.outage.note(e, clock().monotonicNanos());
+    private void throwUnlessAway(MurmurException e, byte[] name) {
+        shared.outage.note(e, name, clock().monotonicNanos());
         if (!e.isTransient() || !options.loadsWhenAway()) {
             throw e;
         }
@@ -218,35 +225,38 @@ public final class LoadingCache<K, V> {
         }
     }
 
-    /** One caller of this process does it, and the others wait for what comes of it: as long as a loader may take, and not when the key was written meanwhile. */
-    private Found<V> once(K key, CacheLoader<? super K, V> by, Supplier<Outcome<V>> load) {
-        CompletableFuture<Outcome<V>> own = new CompletableFuture<>();
-        CompletableFuture<Outcome<V>> first = shared.loads.putIfAbsent(key, own);
+    /** One caller of this process does it, and the others wait for what comes of it: as long as a loader may take, and not when the key may have been written meanwhile. */
+    private Found<V> once(K key, CacheLoader<? super K, V> by, boolean hasWaited, Supplier<Outcome<V>> load) {
+        Load<V> own = new Load<>(Thread.currentThread(), new CompletableFuture<>());
+        Load<V> first = shared.loads.putIfAbsent(key, own);
         if (first != null) {
-            Found<V> found = joined(first);
-            if (found == null) {
-                shared.loads.remove(key, first);
-                return find(key, by);
+            if (first.thread().equals(own.thread())) {
+                throw new IllegalStateException(
+                        "the loader of '" + key + "' asks the cache for its own key, and would wait for itself");
             }
-            return found;
+            Outcome<V> outcome = joined(first.outcome());
+            if (outcome != null && (outcome.isCurrent() || hasWaited)) {
+                return outcome.found();
+            }
+            shared.loads.remove(key, first);
+            return find(key, by, true);
         }
         try {
             Outcome<V> outcome = load.get();
-            own.complete(outcome);
+            own.outcome().complete(outcome);
             return outcome.found();
         } catch (Throwable e) {
-            own.completeExceptionally(e);
+            own.outcome().completeExceptionally(e);
             throw e;
         } finally {
             shared.loads.remove(key, own);
         }
     }
 
-    /** Returns what another caller has loaded; null when that may be too old, or takes too long. */
-    private @Nullable Found<V> joined(CompletableFuture<Outcome<V>> load) {
+    /** Returns what another caller has loaded; null when that takes too long, or was interrupted. */
+    private @Nullable Outcome<V> joined(CompletableFuture<Outcome<V>> load) {
         try {
-            Outcome<V> outcome = load.get(options.loadTimeout().toMillis(), TimeUnit.MILLISECONDS);
-            return outcome.isCurrent() ? outcome.found() : null;
+            return load.get(options.loadTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return null;
         } catch (InterruptedException e) {
@@ -272,8 +282,8 @@ public final class LoadingCache<K, V> {
                 return new Outcome<>(byOther, true);
             }
         } catch (MurmurException e) {
-            throwUnlessAway(e);
-            return new Outcome<>(loaded(key, by).found(), true);
+            throwUnlessAway(e, name);
+            return new Outcome<>(loaded(key, by).found(), false);
         }
         lease.taken();
         Loaded<V> loaded;
@@ -289,7 +299,7 @@ public final class LoadingCache<K, V> {
         } catch (MurmurException e) {
             LOG.warn("a value was loaded, and could not be kept: {}", e.getMessage());
             lease.giveUp();
-            return new Outcome<>(loaded.found(), true);
+            return new Outcome<>(loaded.found(), false);
         }
     }
 
@@ -375,7 +385,10 @@ public final class LoadingCache<K, V> {
 
     /** Has one caller in the whole cluster load the value anew, while all are answered with the former one. */
     private void refresh(K key, byte[] name, byte[] former, CacheLoader<? super K, V> by) {
-        if (shared.refreshed.add(key)) {
+        if (!shared.refreshed.add(key)) {
+            return;
+        }
+        try {
             options.background().execute(() -> {
                 try {
                     refreshNow(key, name, former, by);
@@ -385,6 +398,9 @@ public final class LoadingCache<K, V> {
                     shared.refreshed.remove(key);
                 }
             });
+        } catch (RejectedExecutionException e) {
+            shared.refreshed.remove(key);
+            LOG.debug("the background executor has rejected a refresh; the next reader tries again", e);
         }
     }
 

@@ -56,8 +56,8 @@ public record LoadingOptions(
         }
     }
 
-    /** Options of a call that keeps a value: its time to live, jittered, and how long it may be stale. */
-    CallOptions ofValues() {
+    /** Returns the options of a call that keeps a value: its time to live, jittered, and how long it may be stale. */
+    public CallOptions ofValues() {
         if (timeToLive == null) {
             return CallOptions.DEFAULT;
         }

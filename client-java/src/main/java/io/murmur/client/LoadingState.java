@@ -13,12 +13,15 @@ final class LoadingState<K, V> {
     /**
      * What has come of a load.
      *
-     * @param isCurrent whether callers who came meanwhile may take it: the key was not written while it was loaded
+     * @param isCurrent whether callers who came meanwhile may take it: the cluster has confirmed that the key was not written while it was loaded
      */
     record Outcome<V>(Found<V> found, boolean isCurrent) {}
 
+    /** A load that is under way, and the thread that runs it. */
+    record Load<V>(Thread thread, CompletableFuture<Outcome<V>> outcome) {}
+
     /** Loads that callers of this process wait for. */
-    final ConcurrentMap<K, CompletableFuture<Outcome<V>>> loads = new ConcurrentHashMap<>();
+    final ConcurrentMap<K, Load<V>> loads = new ConcurrentHashMap<>();
 
     /** Keys whose values are loaded anew in the background. */
     final Set<K> refreshed = ConcurrentHashMap.newKeySet();

@@ -43,7 +43,7 @@ final class LoadingWrites<K, V> {
             write(name, () -> to.write(key, value));
         }
         try {
-            ask(() -> stored.put(name, entry, options.ofValues()));
+            ask(name, () -> stored.put(name, entry, options.ofValues()));
         } catch (MurmurException e) {
             if (to != null) {
                 forget(name, e);
@@ -64,7 +64,7 @@ final class LoadingWrites<K, V> {
             write(name, () -> to.delete(key));
         }
         try {
-            ask(() -> stored.delete(name));
+            ask(name, () -> stored.delete(name));
         } finally {
             shared.loads.remove(key);
         }
@@ -72,18 +72,18 @@ final class LoadingWrites<K, V> {
     }
 
     void clear() {
-        ask(stored::clear);
+        ask(new byte[0], stored::clear);
         shared.loads.clear();
     }
 
     /** Fails at once while the cluster does not answer. */
-    private void ask(Runnable call) {
+    private void ask(byte[] name, Runnable call) {
         shared.outage.throwIfOn(entries.clock().monotonicNanos());
         try {
             call.run();
             shared.outage.over();
         } catch (MurmurException e) {
-            shared.outage.note(e, entries.clock().monotonicNanos());
+            shared.outage.note(e, name, entries.clock().monotonicNanos());
             throw e;
         }
     }

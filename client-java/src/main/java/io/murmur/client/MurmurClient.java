@@ -97,6 +97,20 @@ public final class MurmurClient implements AutoCloseable {
         return manage(Action.CREATE, name, options).thenApply(ignored -> null);
     }
 
+    /** As {@link #createCache}, but takes a cache that exists as it is, whatever its settings. For such a cache the user needs no right {@code admin}. */
+    public CompletableFuture<Void> createCacheIfAbsent(String name, CacheOptions options) {
+        return createCache(name, options).exceptionallyCompose(failure -> {
+            if (!(failure.getCause() instanceof MurmurException refusal) || refusal.isTransient()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            return describeCache(name).thenAccept(cache -> {
+                if (cache.isEmpty()) {
+                    throw refusal;
+                }
+            });
+        });
+    }
+
     /** Gives a cache other settings, all but its number of replicas. Past a smaller bound values are evicted within seconds. */
     public CompletableFuture<Void> changeCache(String name, CacheOptions options) {
         return manage(Action.SET, name, options).thenApply(ignored -> null);

@@ -175,6 +175,12 @@ public final class NearCache<K, V> {
         });
     }
 
+    /** Returns the value if this process holds one within the bound. Sends no message, and never waits. */
+    public Optional<V> getIfHeld(K key) {
+        Held<V> one = held.get(key);
+        return one != null && isFresh(key, one) ? one.found.value() : Optional.empty();
+    }
+
     public void put(K key, V value) {
         long sinceNanos = System.nanoTime();
         int bytes = source.store(key, value);
@@ -184,6 +190,11 @@ public final class NearCache<K, V> {
 
     public void delete(K key) {
         source.delete(key);
+        invalidate(key);
+    }
+
+    /** Drops what this process holds of a key, and leaves the cluster as it is. For a key that was written past this object. */
+    public void invalidate(K key) {
         // Nothing that was read before is held, and the next caller asks: a loader may find a new value.
         long now = System.nanoTime();
         hold(key, new Held<>(Found.nothing(), now - maxStalenessNanos, now));

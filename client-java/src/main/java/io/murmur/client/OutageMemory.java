@@ -1,6 +1,12 @@
 package io.murmur.client;
 
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Memory of a cluster that did not answer: for a second it is not asked, and then by one caller alone, until it answers that one. So not every caller waits for it. Times are of the
@@ -8,27 +14,47 @@ import java.util.concurrent.TimeUnit;
  */
 final class OutageMemory {
 
+    private static final Logger LOG = LoggerFactory.getLogger(OutageMemory.class);
+
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private volatile boolean isOn;
+    /** One unavailable key tells only of its own owners. So many, with no answer in between, are an outage. */
+    private static final int MAX_UNAVAILABLE_KEYS = 5;
+
+    /** Whether a call has failed since the last answer. While none has, no call takes the lock. */
+    private volatile boolean hasFailed;
+
+    private final Set<ByteBuffer> unavailableKeys = new HashSet<>();
+    private boolean isOn;
     private long askedNanos;
+    private @Nullable Long warnedNanos;
 
-    /** Takes note of why a call has failed, if that tells of the whole cluster and not of one key. */
-    void note(MurmurException failure, long nowNanos) {
+    /** Takes note of why a call for a key has failed, and warns of an outage once a minute. */
+    synchronized void note(MurmurException failure, byte[] key, long nowNanos) {
         boolean isOfAll = failure instanceof MurmurException.ConnectionLost
-                || failure instanceof MurmurException.Unavailable
                 || (failure instanceof MurmurException.Timeout timeout && timeout.required() == 0);
+        if (failure instanceof MurmurException.Unavailable) {
+            hasFailed = true;
+            if (!isOn) {
+                unavailableKeys.add(ByteBuffer.wrap(key));
+            }
+            isOfAll = unavailableKeys.size() >= MAX_UNAVAILABLE_KEYS;
+        }
         if (isOfAll) {
-            synchronized (this) {
-                isOn = true;
-                askedNanos = nowNanos;
+            hasFailed = true;
+            isOn = true;
+            askedNanos = nowNanos;
+            if (warnedNanos == null || nowNanos - warnedNanos >= WARNING_PAUSE_NANOS) {
+                warnedNanos = nowNanos;
+                LOG.warn("the cluster does not answer, and is asked once a second: {}", failure.getMessage());
             }
         }
     }
 
     /** Fails as a call would that is not made. */
     void throwIfOn(long nowNanos) {
-        if (!isOn) {
+        if (!hasFailed) {
             return;
         }
         synchronized (this) {
@@ -41,8 +67,12 @@ final class OutageMemory {
 
     /** A call was answered. */
     void over() {
-        if (isOn) {
-            isOn = false;
+        if (hasFailed) {
+            synchronized (this) {
+                hasFailed = false;
+                isOn = false;
+                unavailableKeys.clear();
+            }
         }
     }
 }

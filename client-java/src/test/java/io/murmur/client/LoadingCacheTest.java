@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -227,6 +228,33 @@ class LoadingCacheTest {
         assertThat(refreshing.get("k")).contains("k1");
         assertThat(refreshing.get("k")).contains("k1");
         assertThat(refreshing.getIfPresent("k")).contains("k2");
+    }
+
+    @Test
+    void aRejectedRefreshFailsNoHitAndIsTriedAgain() {
+        cache.blocking().put("k", "former");
+        AtomicInteger offered = new AtomicInteger();
+        LoadingCache<String, String> refreshing = cache.loading(
+                this::load, LONG.withRefreshAfterWrite(Duration.ofHours(1)).withBackground(task -> {
+                    if (offered.incrementAndGet() == 1) {
+                        throw new RejectedExecutionException("the queue is full");
+                    }
+                    task.run();
+                }));
+
+        assertThat(refreshing.get("k")).contains("former");
+        assertThat(refreshing.get("k")).contains("former");
+        assertThat(refreshing.getIfPresent("k")).contains("k1");
+    }
+
+    @Test
+    void aLoaderThatAsksForItsOwnKeyFails() {
+        LoadingCache<String, String> nested = cache.loading(this::load, LONG.withLoadTimeout(Duration.ofSeconds(1)));
+
+        assertThatThrownBy(() -> nested.get("k", nested::get))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("its own key");
+        assertThat(nested.get("k", key -> nested.get("other"))).contains("other1");
     }
 
     @Test

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.client.NearSource.Found;
 import io.murmur.kernel.message.ClientRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -90,6 +95,48 @@ class NearCacheTest {
         reader.join();
 
         assertThat(front.get("k")).contains("newer");
+    }
+
+    @Test
+    void withoutTheClusterCallersShareALoadThatBeganAfterTheyAsked() {
+        Cache<String, String> brief =
+                FakeCluster.texts(cluster.client(builder -> builder.callTimeout(Duration.ofMillis(100))));
+        cluster.node(1).close();
+        AtomicInteger loads = new AtomicInteger();
+        Semaphore mayEnd = new Semaphore(0);
+        NearCache<String, String> front = brief.loading(key -> {
+                    int load = loads.incrementAndGet();
+                    mayEnd.acquire();
+                    return Optional.of("load " + load);
+                })
+                .near(1 << 20, Duration.ofMinutes(1));
+        Queue<String> answers = new ConcurrentLinkedQueue<>();
+        List<Thread> callers = Stream.generate(
+                        () -> new Thread(() -> answers.add(front.get("k").orElseThrow())))
+                .limit(3)
+                .toList();
+        callers.get(0).start();
+        FakeCluster.await(() -> loads.get() == 1);
+        callers.get(1).start();
+        callers.get(2).start();
+        FakeCluster.await(() -> waiting(callers, 1) == 2);
+
+        mayEnd.release();
+        FakeCluster.await(() -> answers.size() == 3 || (loads.get() == 2 && waiting(callers, 2) == 1));
+        mayEnd.release(2);
+
+        FakeCluster.await(() -> answers.size() == 3);
+        assertThat(answers).containsExactlyInAnyOrder("load 1", "load 2", "load 2");
+    }
+
+    /** Returns how many callers wait for another caller's load for the first time, or for the second. */
+    private static long waiting(List<Thread> callers, int time) {
+        return callers.stream()
+                .map(caller -> Stream.of(caller.getStackTrace())
+                        .map(StackTraceElement::getMethodName)
+                        .toList())
+                .filter(methods -> methods.contains("joined") && Collections.frequency(methods, "once") == time)
+                .count();
     }
 
     @Test
