@@ -66,6 +66,12 @@
       <artifactId>junit-vintage-engine</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A certificate for a node that has users. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Libraries that use JCache. -->
     <dependency>
       <groupId>org.hibernate.orm</groupId>

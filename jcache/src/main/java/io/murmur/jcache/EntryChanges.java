@@ -3,12 +3,13 @@ package io.murmur.jcache;
 import io.murmur.jcache.StoredEntries.Held;
 import java.time.Duration;
 import java.util.function.Function;
+import javax.cache.CacheException;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of a cache's entries. Each reads the entry, decides on an {@link EntryStep}, and takes it if the entry is still the same; if not, it begins anew. So all changes of one key have one
- * order, by whichever processes. Safe from any thread.
+ * order, by whichever processes. The writer is called afterwards, and its calls have no such order. Safe from any thread.
  */
 @SuppressWarnings("NullAway") // What a step puts is there; the others put nothing.
 final class EntryChanges<K, V> {
@@ -60,12 +61,18 @@ final class EntryChanges<K, V> {
             case PUT, LOAD -> {
                 boolean isNew = held == null;
                 Duration timeToLive = isNew ? expiry.ofNew() : expiry.ofChanged();
-                boolean isNothing = isNew && timeToLive.isZero();
-                if (!isNothing && !isStored(key, held, step.value(), timeToLive)) {
+                boolean isExpired = timeToLive != null && timeToLive.isZero();
+                boolean isNothing = isNew && isExpired;
+                byte[] stored = isExpired ? null : entries.bytes(step.value());
+                if (!swap(
+                        key,
+                        isNew ? null : held.bytes(),
+                        stored,
+                        timeToLive == null ? StoredEntries.left(held) : timeToLive)) {
                     return false;
                 }
                 if (isWritten && step.action() == EntryStep.Action.PUT) {
-                    writeOrUndo(key, held, () -> integration.write(key, step.value()));
+                    writeOrUndo(key, held, stored, () -> integration.write(key, step.value()));
                 }
                 if (!isNothing) {
                     counters.put();
@@ -78,11 +85,11 @@ final class EntryChanges<K, V> {
                 return true;
             }
             case REMOVE -> {
-                if (!(held == null ? entries.cancelLoad(key) : entries.remove(key, held))) {
+                if (!(held == null ? entries.cancelLoad(key) : entries.remove(key, held.bytes()))) {
                     return false;
                 }
                 if (isWritten) {
-                    writeOrUndo(key, held, () -> integration.delete(key));
+                    writeOrUndo(key, held, null, () -> integration.delete(key));
                 }
                 if (held != null) {
                     counters.removed();
@@ -94,28 +101,31 @@ final class EntryChanges<K, V> {
         throw new IllegalStateException("unexpected: " + step);
     }
 
-    private boolean isStored(K key, @Nullable Held<V> held, V value, @Nullable Duration timeToLive) {
-        if (held == null) {
-            return entries.create(key, value, timeToLive);
+    /** Changes an entry if it holds the expected bytes, and returns whether it did. Null stands for no value. */
+    private boolean swap(K key, byte @Nullable [] expected, byte @Nullable [] bytes, Duration timeToLive) {
+        if (expected == null) {
+            return bytes == null || entries.create(key, bytes, timeToLive);
         }
-        boolean isGone = timeToLive != null && timeToLive.isZero();
-        return isGone ? entries.remove(key, held) : entries.replace(key, held, value, timeToLive);
+        return bytes == null ? entries.remove(key, expected) : entries.replace(key, expected, bytes, timeToLive);
     }
 
-    /** The condition held, so the writer is told; when that fails, the entry is as it was before, unless others have changed it since. */
-    private void writeOrUndo(K key, @Nullable Held<V> former, Runnable writing) {
-        if (!integration.hasWriter()) {
-            return;
-        }
-        Held<V> changed = entries.get(key);
+    /**
+     * Tells the writer of a change whose condition has held. When the writer fails, the entry is as it was before, unless others have changed it since.
+     *
+     * @param stored what the change has stored; null when it has left no value
+     */
+    private void writeOrUndo(K key, @Nullable Held<V> former, byte @Nullable [] stored, Runnable writing) {
         try {
             writing.run();
         } catch (RuntimeException e) {
-            if (changed != null) {
-                entries.remove(key, changed);
-            }
-            if (former != null) {
-                entries.create(key, former.value(), StoredEntries.left(former));
+            try {
+                if (former == null) {
+                    swap(key, stored, null, ExpiryRules.NEVER);
+                } else {
+                    swap(key, stored, former.bytes(), StoredEntries.left(former));
+                }
+            } catch (CacheException notUndone) {
+                e.addSuppressed(notUndone);
             }
             throw e;
         }
@@ -125,7 +135,7 @@ final class EntryChanges<K, V> {
     void read(K key, Held<V> held) {
         Duration timeToLive = expiry.ofRead();
         if (timeToLive != null && timeToLive.isZero()) {
-            entries.remove(key, held);
+            entries.remove(key, held.bytes());
         } else if (timeToLive != null) {
             entries.touch(key, held, timeToLive);
         }

@@ -46,10 +46,6 @@ final class Integration<K, V> {
         return loader != null;
     }
 
-    boolean hasWriter() {
-        return writer != null;
-    }
-
     /** Null where there is no value. */
     @Nullable
     V load(K key) {

@@ -3,7 +3,6 @@ package io.murmur.jcache;
 import io.murmur.client.CacheNames;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +30,10 @@ final class JCacheManager implements CacheManager {
     private final Properties properties;
     private final Map<String, JCache<?, ?>> caches = new LinkedHashMap<>();
     private final ExecutorService background = Executors.newCachedThreadPool(threads());
+
+    /** Held while a cache is made, which may read the whole cache, so that only other creations and {@link #close} wait. Taken before the manager's own monitor. */
+    private final Object lifecycle = new Object();
+
     private @Nullable MurmurClient client;
     private volatile boolean isClosed;
 
@@ -77,39 +80,36 @@ final class JCacheManager implements CacheManager {
 
     /** Makes the cache in the cluster as well, unless that has it: then it is used as it is, with the settings and the values that it has there. */
     @Override
-    public synchronized <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(String name, C configuration) {
-        requireOpen();
-        Objects.requireNonNull(name, "a cache needs a name");
-        Objects.requireNonNull(configuration, "a cache needs a configuration");
-        if (caches.containsKey(name)) {
-            throw new CacheException("there is a cache '" + name + "' already");
-        }
-        if (!configuration.isStoreByValue()) {
-            throw new UnsupportedOperationException("Murmur stores by value: a cluster cannot hold references");
-        }
-        MurmurClient to = client();
-        String stored = CacheNames.of(name);
-        try {
-            to.createCache(stored, CacheOptions.DEFAULT).join();
-        } catch (CompletionException e) {
-            // One with other settings is as good.
-            if (!(e.getCause() instanceof MurmurException.BadRequest)) {
+    public <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(String name, C configuration) {
+        synchronized (lifecycle) {
+            requireOpen();
+            Objects.requireNonNull(name, "a cache needs a name");
+            Objects.requireNonNull(configuration, "a cache needs a configuration");
+            if (getCache(name) != null) {
+                throw new CacheException("there is a cache '" + name + "' already");
+            }
+            if (!configuration.isStoreByValue()) {
+                throw new UnsupportedOperationException("Murmur stores by value: a cluster cannot hold references");
+            }
+            MurmurClient to = client();
+            String stored = CacheNames.of(name);
+            try {
+                to.createCacheIfAbsent(stored, CacheOptions.DEFAULT).join();
+            } catch (CompletionException e) {
                 throw new CacheException("the cluster has not made the cache '" + name + "'", e.getCause());
             }
+            JCache<K, V> cache = new JCache<>(this, name, configuration, to, stored, background);
+            synchronized (this) {
+                caches.put(name, cache);
+                cache.begin();
+            }
+            return cache;
         }
-        JCache<K, V> cache = new JCache<>(this, name, configuration, to, stored, background);
-        caches.put(name, cache);
-        cache.begin();
-        return cache;
     }
 
-    private MurmurClient client() {
+    private synchronized MurmurClient client() {
         if (client == null) {
-            try {
-                client = ClusterUris.client(uri, properties);
-            } catch (MurmurException e) {
-                throw new CacheException(e.getMessage(), e);
-            }
+            client = ClusterCalls.call(() -> ClusterUris.client(uri, properties));
         }
         return client;
     }
@@ -187,12 +187,14 @@ final class JCacheManager implements CacheManager {
     public void close() {
         List<JCache<?, ?>> open;
         MurmurClient connected;
-        synchronized (this) {
-            if (isClosed) {
-                return;
+        synchronized (lifecycle) {
+            synchronized (this) {
+                if (isClosed) {
+                    return;
+                }
+                open = new ArrayList<>(caches.values());
+                connected = client;
             }
-            open = new ArrayList<>(caches.values());
-            connected = client;
         }
         provider.closed(this);
         open.forEach(JCache::close);
@@ -211,9 +213,7 @@ final class JCacheManager implements CacheManager {
     @Override
     public <T> T unwrap(Class<T> type) {
         if (type.equals(MurmurClient.class)) {
-            synchronized (this) {
-                return type.cast(client());
-            }
+            return type.cast(client());
         }
         return Unwrapping.unwrap(this, type);
     }

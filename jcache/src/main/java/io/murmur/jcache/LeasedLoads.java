@@ -1,5 +1,7 @@
 package io.murmur.jcache;
 
+import static io.murmur.jcache.ClusterCalls.call;
+
 import io.murmur.client.Cache;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.Reservation;
@@ -51,13 +53,12 @@ final class LeasedLoads<K, V> {
                 ? LoadingOptions.DEFAULT
                 : LoadingOptions.DEFAULT.withTimeToLive(timeToLive);
         boolean[] isLoaded = {false};
-        V value = cache.loading(options)
-                .get(key, missing -> {
+        V value = call(() -> cache.loading(options).get(key, missing -> {
                     listeners.tell(key, entries.foundMissing(key));
                     Optional<V> loaded = Optional.ofNullable(integration.load(missing));
                     isLoaded[0] = loaded.isPresent();
                     return loaded;
-                })
+                }))
                 .orElse(null);
         if (isLoaded[0]) {
             counters.put();
@@ -73,7 +74,7 @@ final class LeasedLoads<K, V> {
         Map<K, V> all = new HashMap<>();
         for (int from = 0; from < keys.size(); from += MAX_KEYS) {
             List<K> some = keys.subList(from, Math.min(keys.size(), from + MAX_KEYS));
-            try (Reservation<K, V> reserved = cache.reserve(some)) {
+            try (Reservation<K, V> reserved = call(() -> cache.reserve(some))) {
                 integration.loadAll(some).forEach((key, value) -> {
                     all.put(key, value);
                     Duration timeToLive = expiry.ofNew();

@@ -1,5 +1,7 @@
 package io.murmur.jcache;
 
+import static io.murmur.jcache.ClusterCalls.call;
+
 import io.murmur.client.Batch;
 import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
@@ -72,6 +74,10 @@ final class StoredEntries<K, V> {
         return keys.decode(stored.bytes());
     }
 
+    byte[] bytes(V value) {
+        return values.encode(value);
+    }
+
     @Nullable
     V value(byte @Nullable [] stored) {
         return stored == null ? null : values.decode(stored);
@@ -106,24 +112,25 @@ final class StoredEntries<K, V> {
 
     /** Has a loaded value stored, and records it. Returns whether it was stored. */
     boolean fill(K key, V value, Duration timeToLive, BooleanSupplier storing) {
-        return known == null ? storing.getAsBoolean() : recorded(key, values.encode(value), timeToLive, storing);
+        return known == null ? call(storing::getAsBoolean) : recorded(key, values.encode(value), timeToLive, storing);
     }
 
     /** @param bytes null for a removal */
     private boolean recorded(K key, byte @Nullable [] bytes, Duration timeToLive, BooleanSupplier change) {
         KnownEntries record = known;
         if (record == null) {
-            return change.getAsBoolean();
+            return call(change::getAsBoolean);
         }
         Optional<Instant> end = timeToLive.equals(ExpiryRules.NEVER)
                 ? Optional.empty()
                 : Optional.of(Instant.now().plus(timeToLive));
-        return record.change(new Key(name, keys.encode(key)), bytes == null ? null : new Stored(bytes, end), change);
+        Stored stored = bytes == null ? null : new Stored(bytes, end);
+        return call(() -> record.change(new Key(name, keys.encode(key)), stored, change));
     }
 
     @Nullable
     Held<V> get(K key) {
-        Read<byte[]> read = cache.read(key);
+        Read<byte[]> read = call(() -> cache.read(key));
         return read.value()
                 .flatMap(bytes -> decoded(key, bytes).map(value -> new Held<>(bytes, value, read.expiresAt())))
                 .orElse(null);
@@ -135,7 +142,7 @@ final class StoredEntries<K, V> {
             return Optional.of(values.decode(bytes));
         } catch (RuntimeException e) {
             LOG.warn("a value cannot be read any more, and is removed: {}", e.toString());
-            cache.remove(key, bytes);
+            call(() -> cache.remove(key, bytes));
             return Optional.empty();
         }
     }
@@ -143,7 +150,7 @@ final class StoredEntries<K, V> {
     /** Returns those of some keys that hold a value, without their expiries. */
     Map<K, Held<V>> getAll(Collection<? extends K> wanted) {
         Map<K, Held<V>> found = new HashMap<>();
-        Batch<K, byte[]> batch = cache.getAll(wanted);
+        Batch<K, byte[]> batch = call(() -> cache.getAll(wanted));
         batch.done()
                 .forEach((key, bytes) -> decoded(key, bytes)
                         .ifPresent(value -> found.put(key, new Held<>(bytes, value, Optional.empty()))));
@@ -159,7 +166,7 @@ final class StoredEntries<K, V> {
 
     /** Whatever is there. */
     void put(K key, V value, Duration timeToLive) {
-        cache.put(key, values.encode(value), lasting(timeToLive));
+        call(() -> cache.put(key, values.encode(value), lasting(timeToLive)));
     }
 
     /**
@@ -167,8 +174,7 @@ final class StoredEntries<K, V> {
      *
      * @param timeToLive {@link ExpiryRules#NEVER} for no end
      */
-    boolean create(K key, V value, Duration timeToLive) {
-        byte[] bytes = values.encode(value);
+    boolean create(K key, byte[] bytes, Duration timeToLive) {
         return recorded(
                 key,
                 bytes,
@@ -176,46 +182,51 @@ final class StoredEntries<K, V> {
                 () -> cache.putIfAbsent(key, bytes, lasting(timeToLive)).applied());
     }
 
-    /** @param timeToLive null for that of the former value */
-    boolean replace(K key, Held<V> former, V value, @Nullable Duration timeToLive) {
-        byte[] bytes = values.encode(value);
-        Duration time = timeToLive == null ? left(former) : timeToLive;
+    boolean replace(K key, byte[] former, byte[] bytes, Duration timeToLive) {
         return recorded(
                 key,
                 bytes,
-                time,
-                () -> cache.compareAndSet(key, former.bytes(), bytes, lasting(time))
+                timeToLive,
+                () -> cache.compareAndSet(key, former, bytes, lasting(timeToLive))
                         .applied());
     }
 
     /** Has the same value end at another time. */
     void touch(K key, Held<V> held, Duration timeToLive) {
-        cache.compareAndSet(key, held.bytes(), held.bytes(), lasting(timeToLive));
+        call(() -> cache.compareAndSet(key, held.bytes(), held.bytes(), lasting(timeToLive)));
     }
 
-    boolean remove(K key, Held<V> held) {
+    boolean remove(K key, byte[] former) {
         return recorded(
-                key,
-                null,
-                ExpiryRules.NEVER,
-                () -> cache.remove(key, held.bytes()).applied());
+                key, null, ExpiryRules.NEVER, () -> cache.remove(key, former).applied());
     }
 
     /** Keeps a load that is under way for a key from being stored. Returns false when the key has a value. */
     boolean cancelLoad(K key) {
-        byte[] entry = withLeases.get(key).orElse(null);
+        byte[] entry = call(() -> withLeases.get(key)).orElse(null);
         if (entry == null || !Marker.isLease(entry)) {
             return entry == null || Marker.is(entry);
         }
-        return withLeases.remove(key, entry).applied() || cancelLoad(key);
+        return call(() -> withLeases.remove(key, entry)).applied() || cancelLoad(key);
     }
 
     void clear() {
-        cache.clear();
+        call(cache::clear);
     }
 
     Iterator<K> keys() {
-        return cache.keys().iterator();
+        Iterator<K> stored = cache.keys().iterator();
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return call(stored::hasNext);
+            }
+
+            @Override
+            public K next() {
+                return call(stored::next);
+            }
+        };
     }
 
     /** For how long an entry would stay; {@link ExpiryRules#NEVER} for good. */
