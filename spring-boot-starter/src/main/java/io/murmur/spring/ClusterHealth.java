@@ -1,22 +1,46 @@
 package io.murmur.spring;
 
+import io.murmur.client.CacheNames;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import io.murmur.spring.MurmurProperties.OnFailure;
+import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Health of an application, as far as its cluster goes. Pure functions. */
-final class ClusterHealth {
+/** Health of an application, as far as its cluster goes. */
+record ClusterHealth(String status, Map<String, Object> details) {
 
-    private ClusterHealth() {}
+    /** The read takes less than the second that Kubernetes gives a probe. */
+    private static final CallOptions BRIEF = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(800));
 
-    /** An application that does without its cache is up when that is away. */
-    static String status(MurmurClient client, MurmurProperties properties) {
-        boolean isUp = client.connectedNodes() > 0 || properties.getOnFailure() == OnFailure.MISS;
-        return isUp ? "UP" : "DOWN";
+    /**
+     * Reads one key, as the application would. An application that does without its cache is up when that fails.
+     *
+     * @param caches null where the application has a cache manager of its own
+     */
+    static ClusterHealth check(MurmurClient client, @Nullable SpringCaches caches, MurmurProperties properties) {
+        String cache = caches == null
+                ? "default"
+                : caches.getCacheNames().stream().sorted().findFirst().orElse("default");
+        int nodes = client.connectedNodes();
+        boolean answers = nodes > 0 && answers(client, cache);
+        return new ClusterHealth(
+                answers || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
+                Map.of("cluster", answers ? "answers" : "is away", "connectedNodes", nodes));
     }
 
-    static Map<String, Object> details(MurmurClient client) {
-        int nodes = client.connectedNodes();
-        return Map.of("cluster", nodes > 0 ? "answers" : "is away", "connectedNodes", nodes);
+    private static boolean answers(MurmurClient client, String cache) {
+        try {
+            client.cache(CacheNames.of(cache), Codec.string(), Codec.stored())
+                    .blocking()
+                    .get("murmur-health", BRIEF);
+            return true;
+        } catch (MurmurException e) {
+            // A cache that does not exist, or that this user may not read, tells nothing of the cluster.
+            return e instanceof MurmurException.BadRequest || e instanceof MurmurException.Forbidden;
+        }
     }
 }

@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keys that could not be evicted, since the cluster was away. This process takes them for missing, and evicts them once the cluster is back: otherwise it would answer with values that were
- * replaced long ago. Safe from any thread.
+ * Keys of one cache that could not be evicted, since the cluster was away. This process takes them for missing, and evicts them once the cluster is back: otherwise it would answer with values
+ * that were replaced long ago. Safe from any thread.
  */
 final class FailedEvictions implements AutoCloseable {
 
@@ -20,91 +20,112 @@ final class FailedEvictions implements AutoCloseable {
 
     private static final int PAUSE_MILLIS = 500;
 
-    /** More than so many at once are evicted as a whole cache. */
+    /** Past so many keys the whole cache is cleared. */
     private static final int MAX_KEYS = 10_000;
 
-    private record Eviction(String cache, Object key) {}
-
-    /** What stands for all keys of a cache. */
+    /** What stands for all keys. No other key waits beside it. */
     private static final Object ALL = new Object();
 
-    /** How each is done. One that fails anew while it is tried again has another way by then, and is not forgotten. */
-    private final Map<Eviction, Runnable> waiting = new ConcurrentHashMap<>();
+    private final String cache;
+    private final Consumer<Object> evict;
+    private final Runnable clear;
+    private final Consumer<MurmurException> refused;
+    private final ScheduledExecutorService retries;
 
-    private final ScheduledExecutorService thread = thread();
+    /** Each failure has a token of its own: a key that fails anew during its retry is not forgotten. */
+    private final Map<Object, Object> waiting = new ConcurrentHashMap<>();
 
-    private static ScheduledExecutorService thread() {
-        ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread one = new Thread(task, "murmur-evictions");
-            one.setDaemon(true);
-            return one;
-        });
-        threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return threads;
+    private boolean isScheduled;
+
+    /** @param refused is told of a failure that no retry would mend; the eviction is given up */
+    FailedEvictions(
+            String cache,
+            Consumer<Object> evict,
+            Runnable clear,
+            Consumer<MurmurException> refused,
+            ScheduledExecutorService retries) {
+        this.cache = cache;
+        this.evict = evict;
+        this.clear = clear;
+        this.refused = refused;
+        this.retries = retries;
     }
 
-    boolean has(String cache, Object key) {
-        return !waiting.isEmpty()
-                && (waiting.containsKey(new Eviction(cache, key)) || waiting.containsKey(new Eviction(cache, ALL)));
+    boolean has(Object key) {
+        return !waiting.isEmpty() && (waiting.containsKey(key) || waiting.containsKey(ALL));
     }
 
-    /** @param evict throws a {@link MurmurException} when it has to be tried again */
-    void add(String cache, Object key, Runnable evict) {
-        // An object of its own each time.
-        Runnable way = () -> evict.run();
-        if (waiting.put(new Eviction(cache, key), way) == null) {
-            if (waiting.size() == 1) {
-                LOG.warn("keys of the cache '{}' are evicted when the cluster answers again", cache);
+    synchronized void add(Object key) {
+        if (waiting.size() >= MAX_KEYS || waiting.containsKey(ALL)) {
+            addAll();
+        } else {
+            waiting.put(key, new Object());
+            schedule();
+        }
+    }
+
+    synchronized void addAll() {
+        if (waiting.put(ALL, new Object()) == null) {
+            LOG.warn("the cache '{}' is cleared when the cluster answers again", cache);
+            waiting.keySet().removeIf(key -> !ALL.equals(key));
+        }
+        schedule();
+    }
+
+    private synchronized void schedule() {
+        if (!isScheduled && !waiting.isEmpty()) {
+            try {
+                retries.schedule(this::retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                isScheduled = true;
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the application stops", e);
             }
-            later(() -> tryAgain(new Eviction(cache, key)));
         }
     }
 
-    void addAll(String cache, Runnable clear) {
-        add(cache, ALL, clear);
-    }
-
-    boolean isFull() {
-        return waiting.size() >= MAX_KEYS;
-    }
-
-    private void tryAgain(Eviction eviction) {
-        Runnable way = waiting.get(eviction);
-        if (way != null && !(isDone(eviction, way) && waiting.remove(eviction, way))) {
-            later(() -> tryAgain(eviction));
+    private void retry() {
+        evictWaiting();
+        synchronized (this) {
+            isScheduled = false;
+            schedule();
         }
     }
 
-    private static boolean isDone(Eviction eviction, Runnable way) {
+    private void evictWaiting() {
+        waiting.forEach((key, token) -> {
+            if (isSettled(key)) {
+                waiting.remove(key, token);
+            }
+        });
+    }
+
+    /** Evicts a key. Returns false when that has to be tried again. */
+    private boolean isSettled(Object key) {
         try {
-            way.run();
-            return true;
+            if (ALL.equals(key)) {
+                clear.run();
+            } else {
+                evict.accept(key);
+            }
         } catch (MurmurException e) {
-            return false;
+            if (e.isTransient()) {
+                return false;
+            }
+            refused.accept(e);
         } catch (RuntimeException e) {
-            LOG.error("a key of the cache '{}' cannot be evicted", eviction.cache(), e);
-            return true;
+            LOG.error("a key of the cache '{}' cannot be evicted", cache, e);
         }
-    }
-
-    /** In a moment, if nobody has closed it by then. */
-    void later(Runnable task) {
-        try {
-            thread.schedule(task, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the application stops", e);
-        }
+        return true;
     }
 
     /** Tries once more what is left. */
     @Override
     public void close() {
-        thread.shutdown();
-        waiting.entrySet().removeIf(left -> isDone(left.getKey(), left.getValue()));
+        evictWaiting();
         if (!waiting.isEmpty()) {
             LOG.warn(
-                    "{} keys were not evicted, since the cluster is away: it goes on to hold their former values",
-                    waiting.size());
+                    "keys of the cache '{}' were not evicted, since the cluster is away: it keeps their former values",
+                    cache);
         }
     }
 }

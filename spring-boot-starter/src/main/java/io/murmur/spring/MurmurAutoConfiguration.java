@@ -93,12 +93,12 @@ public class MurmurAutoConfiguration {
     static class Health {
         @Bean
         org.springframework.boot.health.contributor.HealthIndicator murmurHealthIndicator(
-                MurmurClient client, MurmurProperties properties) {
+                MurmurClient client, ObjectProvider<SpringCaches> caches, MurmurProperties properties) {
             return () -> {
-                org.springframework.boot.health.contributor.Health.Builder health =
-                        org.springframework.boot.health.contributor.Health.status(
-                                ClusterHealth.status(client, properties));
-                return health.withDetails(ClusterHealth.details(client)).build();
+                ClusterHealth health = ClusterHealth.check(client, caches.getIfAvailable(), properties);
+                return org.springframework.boot.health.contributor.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
             };
         }
     }
@@ -109,10 +109,13 @@ public class MurmurAutoConfiguration {
     static class HealthOfBoot3 {
         @Bean
         org.springframework.boot.actuate.health.HealthIndicator murmurHealthIndicator(
-                MurmurClient client, MurmurProperties properties) {
-            return () -> org.springframework.boot.actuate.health.Health.status(ClusterHealth.status(client, properties))
-                    .withDetails(ClusterHealth.details(client))
-                    .build();
+                MurmurClient client, ObjectProvider<SpringCaches> caches, MurmurProperties properties) {
+            return () -> {
+                ClusterHealth health = ClusterHealth.check(client, caches.getIfAvailable(), properties);
+                return org.springframework.boot.actuate.health.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
         }
     }
 }

@@ -37,7 +37,7 @@ public class MurmurProperties {
     /** What becomes of a call when the cluster does not answer. */
     private OnFailure onFailure = OnFailure.MISS;
 
-    /** Settings of caches that have none of their own. */
+    /** Settings of all caches. Each holds where a cache does not have that setting itself. */
     private CacheProperties defaults = new CacheProperties();
 
     /** Settings of single caches, by name. */
@@ -107,27 +107,49 @@ public class MurmurProperties {
         this.caches = caches;
     }
 
-    CacheProperties of(String cache) {
-        return caches.getOrDefault(cache, defaults);
+    /** Settings that hold for a cache. */
+    record CacheSettings(
+            @Nullable Duration timeToLive,
+            Duration staleWhileRevalidate,
+            double jitter,
+            long nearBytes,
+            Duration nearStaleness) {}
+
+    /** Returns each setting as the cache has it, else as the defaults have it, else as it is built in. */
+    CacheSettings of(String cache) {
+        CacheProperties own = caches.getOrDefault(cache, defaults);
+        return new CacheSettings(
+                own.timeToLive != null ? own.timeToLive : defaults.timeToLive,
+                first(own.staleWhileRevalidate, defaults.staleWhileRevalidate, Duration.ZERO),
+                first(own.jitter, defaults.jitter, 0.0),
+                first(own.nearBytes, defaults.nearBytes, 0L),
+                first(own.nearStaleness, defaults.nearStaleness, Duration.ofSeconds(1)));
     }
 
-    /** Settings of a cache. */
+    private static <T> T first(@Nullable T own, @Nullable T ofDefaults, T builtIn) {
+        if (own != null) {
+            return own;
+        }
+        return ofDefaults != null ? ofDefaults : builtIn;
+    }
+
+    /** Settings of a cache; null for those that are not set. */
     public static class CacheProperties {
 
         /** For how long values stay; as long as the cluster's cache says if nothing is said. */
         private @Nullable Duration timeToLive;
 
         /** For so long after its time to live a value is still answered, while one caller loads it anew. */
-        private Duration staleWhileRevalidate = Duration.ZERO;
+        private @Nullable Duration staleWhileRevalidate;
 
         /** By up to so much of it each time to live is shorter, at random, 0 to 0.9. */
-        private double jitter;
+        private @Nullable Double jitter;
 
         /** Bytes of values that each process holds itself; 0 for none. */
-        private long nearBytes;
+        private @Nullable Long nearBytes;
 
-        /** How old a value may be that a process holds itself. */
-        private Duration nearStaleness = Duration.ofSeconds(1);
+        /** How old a value may be that a process holds itself; 1s if nothing is said. */
+        private @Nullable Duration nearStaleness;
 
         public @Nullable Duration getTimeToLive() {
             return timeToLive;
@@ -137,35 +159,35 @@ public class MurmurProperties {
             this.timeToLive = timeToLive;
         }
 
-        public Duration getStaleWhileRevalidate() {
+        public @Nullable Duration getStaleWhileRevalidate() {
             return staleWhileRevalidate;
         }
 
-        public void setStaleWhileRevalidate(Duration staleWhileRevalidate) {
+        public void setStaleWhileRevalidate(@Nullable Duration staleWhileRevalidate) {
             this.staleWhileRevalidate = staleWhileRevalidate;
         }
 
-        public double getJitter() {
+        public @Nullable Double getJitter() {
             return jitter;
         }
 
-        public void setJitter(double jitter) {
+        public void setJitter(@Nullable Double jitter) {
             this.jitter = jitter;
         }
 
-        public long getNearBytes() {
+        public @Nullable Long getNearBytes() {
             return nearBytes;
         }
 
-        public void setNearBytes(long nearBytes) {
+        public void setNearBytes(@Nullable Long nearBytes) {
             this.nearBytes = nearBytes;
         }
 
-        public Duration getNearStaleness() {
+        public @Nullable Duration getNearStaleness() {
             return nearStaleness;
         }
 
-        public void setNearStaleness(Duration nearStaleness) {
+        public void setNearStaleness(@Nullable Duration nearStaleness) {
             this.nearStaleness = nearStaleness;
         }
     }

@@ -1,7 +1,10 @@
 package io.murmur.spring;
 
+import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CacheLoader;
 import io.murmur.client.CacheNames;
+import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
@@ -9,13 +12,17 @@ import io.murmur.client.LoadingStatistics;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
-import io.murmur.spring.MurmurProperties.CacheProperties;
+import io.murmur.spring.MurmurProperties.CacheSettings;
 import io.murmur.spring.MurmurProperties.OnFailure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +35,16 @@ final class SpringCache extends AbstractValueAdaptingCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpringCache.class);
 
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final String name;
+    private final MurmurClient client;
+    private final LoadingOptions options;
+    private final BlockingCache<Object, Object> atomic;
+    private final Executor executor;
+    private final AtomicBoolean isMaking = new AtomicBoolean();
+    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
+    private final LongAdder atomicPuts = new LongAdder();
     private final LoadingCache<Object, Object> cache;
     private final @Nullable NearCache<Object, Object> near;
     private final FailedEvictions failedEvictions;
@@ -36,15 +52,19 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
 
-    SpringCache(String name, MurmurClient client, MurmurProperties properties, FailedEvictions failedEvictions) {
+    SpringCache(String name, MurmurClient client, MurmurProperties properties, SpringThreads threads) {
         super(true);
-        CacheProperties own = properties.of(name);
+        CacheSettings own = properties.of(name);
         this.name = name;
-        this.failedEvictions = failedEvictions;
+        this.client = client;
+        this.executor = threads.calls;
         this.doesWithout = properties.getOnFailure() == OnFailure.MISS;
-        this.cache = client.cache(CacheNames.of(name), SpringKeys.CODEC, Codec.<Object>serialized(classes()))
-                .loading(options(own));
-        this.near = own.getNearBytes() > 0 ? cache.near(own.getNearBytes(), own.getNearStaleness()) : null;
+        this.options = options(own);
+        Cache<Object, Object> stored = client.cache(CacheNames.of(name), SpringKeys.CODEC, Codec.serialized(classes()));
+        this.atomic = stored.blocking();
+        this.cache = stored.loading(options);
+        this.near = own.nearBytes() > 0 ? cache.near(own.nearBytes(), own.nearStaleness()) : null;
+        this.failedEvictions = new FailedEvictions(name, this::delete, this::deleteAll, this::refused, threads.retries);
     }
 
     private static ClassLoader classes() {
@@ -52,18 +72,50 @@ final class SpringCache extends AbstractValueAdaptingCache {
         return ofThread == null ? SpringCache.class.getClassLoader() : ofThread;
     }
 
-    private LoadingOptions options(CacheProperties own) {
-        LoadingOptions options = LoadingOptions.DEFAULT;
-        Duration timeToLive = own.getTimeToLive();
+    private LoadingOptions options(CacheSettings own) {
+        LoadingOptions chosen = LoadingOptions.DEFAULT;
+        Duration timeToLive = own.timeToLive();
         if (timeToLive != null) {
-            options = options.withTimeToLive(timeToLive)
-                    .withStaleWhileRevalidate(own.getStaleWhileRevalidate())
-                    .withJitter(own.getJitter());
-        } else if (own.getJitter() != 0 || !own.getStaleWhileRevalidate().isZero()) {
+            chosen = chosen.withTimeToLive(timeToLive)
+                    .withStaleWhileRevalidate(own.staleWhileRevalidate())
+                    .withJitter(own.jitter());
+        } else if (own.jitter() != 0 || !own.staleWhileRevalidate().isZero()) {
             throw new IllegalArgumentException("jitter and stale-while-revalidate of the cache '" + name
                     + "' need spring.murmur.caches." + name + ".time-to-live");
         }
-        return doesWithout ? options : options.withoutLoadsWhenAway();
+        return doesWithout ? chosen : chosen.withoutLoadsWhenAway();
+    }
+
+    /** Makes the cache in the cluster, unless the cluster has it. Completes after one attempt, and never fails. */
+    CompletableFuture<Void> make() {
+        return client.createCacheIfAbsent(CacheNames.of(name), CacheOptions.DEFAULT)
+                .exceptionally(failure -> {
+                    warn(
+                            "the cluster has not made the cache '{}': {}",
+                            failure.getCause() == null ? failure : failure.getCause());
+                    return null;
+                });
+    }
+
+    /** Warns of a call that the cluster has refused, and makes the cache again if the cluster has none of its name. */
+    private void refused(MurmurException e) {
+        warn("the cluster refuses a call of the cache '{}': {}", e);
+        if (e instanceof MurmurException.BadRequest && isMaking.compareAndSet(false, true)) {
+            client.describeCache(CacheNames.of(name))
+                    .thenCompose(found -> found.isPresent() ? CompletableFuture.<Void>completedFuture(null) : make())
+                    .whenComplete((ignored, failure) -> isMaking.set(false));
+        }
+    }
+
+    /** Logs a warning once a minute at most. */
+    private void warn(String format, Throwable failure) {
+        long now = System.nanoTime();
+        long last = warnedNanos.get();
+        if (now - last >= WARNING_PAUSE_NANOS && warnedNanos.compareAndSet(last, now)) {
+            LOG.warn(format, name, failure.getMessage());
+        } else {
+            LOG.debug(format, name, failure.getMessage());
+        }
     }
 
     @Override
@@ -87,12 +139,12 @@ final class SpringCache extends AbstractValueAdaptingCache {
 
     long puts() {
         LoadingStatistics statistics = cache.statistics();
-        return statistics.puts() + statistics.loads();
+        return statistics.puts() + statistics.loads() + atomicPuts.sum();
     }
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        if (failedEvictions.has(name, key)) {
+        if (failedEvictions.has(key)) {
             return null;
         }
         try {
@@ -107,20 +159,19 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     private void doWithout(MurmurException e) {
+        if (!e.isTransient()) {
+            refused(e);
+        }
         if (!doesWithout) {
             throw e;
         }
-        if (e instanceof MurmurException.Forbidden || e instanceof MurmurException.NotAuthenticated) {
-            LOG.warn("the application does without the cache '{}': {}", name, e.getMessage());
-        } else {
-            LOG.debug("the application does without its cache", e);
-        }
+        LOG.debug("the application does without its cache", e);
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
-        if (failedEvictions.has(name, key)) {
+        if (failedEvictions.has(key)) {
             return called(key, valueLoader);
         }
         boolean[] isCalled = {false};
@@ -156,18 +207,68 @@ final class SpringCache extends AbstractValueAdaptingCache {
 
     @Override
     public CompletableFuture<?> retrieve(Object key) {
-        return CompletableFuture.supplyAsync(() -> get(key));
+        Object held = nearHit(key);
+        return held != null
+                ? CompletableFuture.completedFuture(toValueWrapper(held))
+                : CompletableFuture.supplyAsync(() -> get(key), executor);
     }
 
     @Override
+    @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return get(key, () -> valueLoader.get().join());
-            } catch (ValueRetrievalException e) {
-                throw new CompletionException(e.getCause());
+        Object held = nearHit(key);
+        if (held != null) {
+            return CompletableFuture.completedFuture((T) fromStoreValue(held));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return get(key, () -> valueLoader.get().join());
+                    } catch (ValueRetrievalException e) {
+                        throw e.getCause() instanceof CompletionException ofMethod
+                                ? ofMethod
+                                : new CompletionException(e.getCause());
+                    }
+                },
+                executor);
+    }
+
+    /** Returns what the near cache holds, and counts the hit; null when the cluster has to be asked. Never waits. */
+    private @Nullable Object nearHit(Object key) {
+        Object held = near == null || failedEvictions.has(key)
+                ? null
+                : near.getIfHeld(key).orElse(null);
+        if (held != null) {
+            hits.increment();
+        }
+        return held;
+    }
+
+    /** Stores the value unless the key has one, as one atomic operation. Without the cluster it stores nothing, and returns null. */
+    @Override
+    public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+        if (failedEvictions.has(key)) {
+            return null;
+        }
+        try {
+            // The read fails at once during an outage, and removes a value that cannot be read any more.
+            Optional<Object> found = cache.getIfPresent(key);
+            if (found.isEmpty()) {
+                found = atomic.putIfAbsent(key, toStoreValue(value), options.ofValues())
+                        .found();
             }
-        });
+            if (found.isEmpty()) {
+                atomicPuts.increment();
+            }
+            return toValueWrapper(found.orElse(null));
+        } catch (MurmurException e) {
+            doWithout(e);
+            return null;
+        } finally {
+            if (near != null) {
+                near.invalidate(key);
+            }
+        }
     }
 
     @Override
@@ -201,11 +302,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
             change.run();
         } catch (MurmurException e) {
             doWithout(e);
-            if (failedEvictions.isFull()) {
-                failedEvictions.addAll(name, this::deleteAll);
-            } else {
-                failedEvictions.add(name, key, () -> delete(key));
-            }
+            failedEvictions.add(key);
         }
     }
 
@@ -215,7 +312,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
             deleteAll();
         } catch (MurmurException e) {
             doWithout(e);
-            failedEvictions.addAll(name, this::deleteAll);
+            failedEvictions.addAll();
         }
     }
 
@@ -225,5 +322,10 @@ final class SpringCache extends AbstractValueAdaptingCache {
         } else {
             near.clear();
         }
+    }
+
+    /** Tries once more the evictions that have failed. */
+    void close() {
+        failedEvictions.close();
     }
 }

@@ -7,7 +7,11 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
+import java.io.IOException;
 import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +28,6 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
-import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -256,12 +259,53 @@ class MurmurAutoConfigurationTest {
     }
 
     @Test
-    void equalArgumentsAreOneKeyWhateverObjectsTheyAre() {
-        byte[] same = SpringKeys.CODEC.encode(new SimpleKey("EUR", "EUR"));
+    void aCacheTakesEachSettingThatItLacksFromTheDefaults() {
+        connected("spring.murmur.defaults.time-to-live=10m", "spring.murmur.caches.people.near-bytes=1000000")
+                .run(context -> {
+                    context.getBean(People.class).find(14);
 
-        assertThat(SpringKeys.CODEC.encode(new SimpleKey(new String("EUR"), new String("EUR"))))
-                .isEqualTo(same);
-        assertThat(SpringKeys.CODEC.encode(new SimpleKey("EUR", "USD"))).isNotEqualTo(same);
+                    assertThat(context.getBean(MurmurClient.class)
+                                    .cache("people", Codec.string(), Codec.bytes())
+                                    .blocking()
+                                    .read("14")
+                                    .expiresAt())
+                            .isPresent();
+                });
+    }
+
+    @Test
+    void aClusterWithoutAQuorumIsDown() throws IOException {
+        List<String> ports = List.of(Nodes.freePort(), Nodes.freePort());
+        String seeds = "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1);
+        List<CompletableFuture<EmbeddedMurmur>> nodes = ports.stream()
+                .map(port -> CompletableFuture.supplyAsync(
+                        () -> EmbeddedMurmur.start(Map.of("name", "n" + port, "port", port, "seeds", seeds)),
+                        task -> new Thread(task).start()))
+                .toList();
+        EmbeddedMurmur survivor = nodes.get(0).join();
+        try (survivor) {
+            nodes.get(1).join().close();
+
+            runner.withPropertyValues("spring.murmur.seeds=" + seeds, "spring.murmur.on-failure=fail")
+                    .run(context -> {
+                        Nodes.await(() -> context.getBean(MurmurClient.class).connectedNodes() == 1);
+
+                        assertThat(context.getBean(HealthIndicator.class).health())
+                                .extracting(Health::getStatus)
+                                .isEqualTo(Status.DOWN);
+                    });
+        }
+    }
+
+    @Test
+    void aClusterThatAnswersIsUp() {
+        connected("spring.murmur.on-failure=fail").run(context -> {
+            context.getBean(People.class).find(1);
+
+            assertThat(context.getBean(HealthIndicator.class).health())
+                    .extracting(Health::getStatus)
+                    .isEqualTo(Status.UP);
+        });
     }
 
     @Test

@@ -1,0 +1,209 @@
+package io.murmur.spring;
+
+import static io.murmur.spring.Nodes.await;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.murmur.client.BlockingCache;
+import io.murmur.client.CacheOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.testsupport.EmbeddedMurmur;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
+
+/** Spring's calls of a cache that no plain {@code @Cacheable} method makes, and what happens after failures. */
+@Timeout(90)
+class SpringCachesTest {
+
+    private static final EmbeddedMurmur MURMUR = EmbeddedMurmur.start(Map.of("limits.max-key-bytes", "100"));
+
+    private final Queue<String> calls = new ConcurrentLinkedQueue<>();
+    private volatile Runnable beforeWrite = () -> {};
+
+    private final MurmurClient client = MurmurClient.builder()
+            .seed(MURMUR.address())
+            .observer((operation, cache) -> {
+                calls.add(operation);
+                if (operation.startsWith("put")) {
+                    beforeWrite.run();
+                }
+                return failure -> {};
+            })
+            .build();
+    private final SpringCaches caches = new SpringCaches(client, properties());
+
+    private static MurmurProperties properties() {
+        MurmurProperties.CacheProperties near = new MurmurProperties.CacheProperties();
+        near.setNearBytes(1_000_000L);
+        near.setNearStaleness(Duration.ofMinutes(10));
+        MurmurProperties properties = new MurmurProperties();
+        properties.setTimeout(Duration.ofSeconds(10));
+        properties.setCaches(Map.of("default", near));
+        return properties;
+    }
+
+    @AfterEach
+    void close() {
+        caches.destroy();
+        client.close();
+    }
+
+    @AfterAll
+    static void stop() {
+        MURMUR.close();
+    }
+
+    private Cache near() {
+        return caches.getCache("default");
+    }
+
+    @Test
+    void aMethodThatReturnsAFutureRunsOnAThreadOfTheCacheManager() throws InterruptedException {
+        Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+
+        CompletableFuture<String> loaded = near().retrieve("future", () -> {
+            threads.add(Thread.currentThread());
+            // This future completes on the client's own thread, which must not wait.
+            return client.listCaches().thenApply(all -> "loaded");
+        });
+
+        assertThat(loaded.join()).isEqualTo("loaded");
+        assertThat(threads).extracting(Thread::getName).containsExactly("murmur-spring");
+        caches.destroy();
+        assertThat(threads.element().join(Duration.ofSeconds(20))).isTrue();
+    }
+
+    @Test
+    void aNearHitNeedsNoOtherThread() {
+        near().put("held", "value");
+        caches.destroy();
+
+        assertThat(requireNonNull(near().retrieve("held")).getNow(null))
+                .isInstanceOfSatisfying(
+                        ValueWrapper.class, found -> assertThat(found.get()).isEqualTo("value"));
+        assertThat(near().retrieve("held", CompletableFuture<String>::new).getNow("not yet"))
+                .isEqualTo("value");
+    }
+
+    @Test
+    void aFutureTellsOfAMissAndOfItsMethodsFailure() {
+        IOException failure = new IOException("the database is away");
+
+        assertThat(requireNonNull(near().retrieve("missing")).join()).isNull();
+        assertThatThrownBy(near().retrieve("failing", () -> CompletableFuture.failedFuture(failure))::join)
+                .cause()
+                .isSameAs(failure);
+    }
+
+    @Test
+    void putIfAbsentKeepsWhatAnotherProcessPutsJustBefore() {
+        BlockingCache<String, Object> other = client.cache(
+                        "default", Codec.string(), Codec.serialized(getClass().getClassLoader()))
+                .blocking();
+        beforeWrite = () -> {
+            beforeWrite = () -> {};
+            other.put("contested", "theirs");
+        };
+
+        assertThat(near().putIfAbsent("contested", "ours"))
+                .extracting(ValueWrapper::get)
+                .isEqualTo("theirs");
+        assertThat(other.get("contested")).contains("theirs");
+    }
+
+    @Test
+    void whatPutIfAbsentStoresIsSeenAtOnce() {
+        assertThat(near().get("free")).isNull();
+
+        assertThat(near().putIfAbsent("free", "ours")).isNull();
+
+        assertThat(near().get("free", String.class)).isEqualTo("ours");
+    }
+
+    @Test
+    void aCacheThatWasDroppedIsMadeAgain() {
+        Cache cache = caches.getCache("dropped");
+        client.dropCache("dropped").join();
+
+        await(() ->
+                cache.get("k") == null && client.describeCache("dropped").join().isPresent());
+    }
+
+    @Test
+    void aWriteThatTheClusterRefusesIsLoggedOnceAndGivenUp() {
+        String tooLong = "k".repeat(101);
+        Logger logger = (Logger) LoggerFactory.getLogger(SpringCache.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            near().put(tooLong, "value");
+
+            // The cluster is not asked for a key that waits for its eviction.
+            await(() -> near().get(tooLong) == null && calls.contains("get"));
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).extracting(ILoggingEvent::getLevel).containsOnlyOnce(Level.WARN);
+    }
+
+    @Test
+    void failedEvictionsAreDoneAfterAnOutageAndOverflowForEachCacheAlone(@TempDir Path data) throws IOException {
+        String port = Nodes.freePort();
+        String address = "127.0.0.1:" + port;
+        Map<String, String> settings = Map.of("port", port, "seeds", address, "data", data.toString());
+        EmbeddedMurmur node = EmbeddedMurmur.start(settings);
+        try (MurmurClient patient = MurmurClient.builder().seed(address).build();
+                MurmurClient brief = MurmurClient.builder()
+                        .seed(address)
+                        .callTimeout(Duration.ofMillis(300))
+                        .build()) {
+            List<BlockingCache<String, Object>> stored = List.of(filled(patient, "busy"), filled(patient, "quiet"));
+            SpringCaches own = new SpringCaches(brief, properties());
+            Cache busy = own.getCache("busy");
+            Cache quiet = own.getCache("quiet");
+            node.close();
+
+            IntStream.rangeClosed(0, 10_000).forEach(busy::evict);
+            quiet.put("changed", "new");
+            node = EmbeddedMurmur.start(settings);
+
+            await(() -> stored.stream().allMatch(cache -> cache.get("changed").isEmpty()));
+            assertThat(stored.get(1).get("other")).contains("former");
+            await(() -> quiet.get("other") != null);
+            own.destroy();
+        } finally {
+            node.close();
+        }
+    }
+
+    private BlockingCache<String, Object> filled(MurmurClient by, String name) {
+        by.createCache(name, CacheOptions.DEFAULT).join();
+        BlockingCache<String, Object> cache = by.cache(
+                        name, Codec.string(), Codec.serialized(getClass().getClassLoader()))
+                .blocking();
+        cache.putAll(Map.of("changed", "former", "other", "former"));
+        return cache;
+    }
+}

@@ -1,0 +1,73 @@
+package io.murmur.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.interceptor.SimpleKey;
+
+/** Which arguments are one key in the cluster. */
+class SpringKeysTest {
+
+    private static byte[] bytes(Object key) {
+        return SpringKeys.CODEC.encode(key);
+    }
+
+    @Test
+    void equalArgumentsAreOneKeyWhateverObjectsTheyAre() {
+        byte[] same = bytes(new SimpleKey("EUR", "EUR"));
+
+        assertThat(bytes(new SimpleKey(new String("EUR"), new String("EUR")))).isEqualTo(same);
+        assertThat(bytes(new SimpleKey("EUR", "USD"))).isNotEqualTo(same);
+    }
+
+    @Test
+    void equalCollectionsAreOneKey() {
+        assertThat(bytes(List.of(1, 2))).isEqualTo(bytes(new ArrayList<>(List.of(1, 2))));
+        assertThat(bytes(new LinkedHashSet<>(List.of(1, 2)))).isEqualTo(bytes(new LinkedHashSet<>(List.of(2, 1))));
+        assertThat(bytes(Map.of("a", List.of(1), "b", 2)))
+                .isEqualTo(bytes(new TreeMap<>(Map.of("a", new ArrayList<>(List.of(1)), "b", 2)).descendingMap()));
+        assertThat(bytes(new SimpleKey("a", List.of(1, 2))))
+                .isEqualTo(bytes(new SimpleKey("a", new ArrayList<>(List.of(1, 2)))));
+    }
+
+    @Test
+    void differentCollectionsAreDifferentKeys() {
+        assertThat(List.of(
+                        List.of(1, 2),
+                        List.of(2, 1),
+                        Set.of(1, 2),
+                        Set.of(List.of(1, 2)),
+                        Map.of(1, 2),
+                        new SimpleKey(1, 2)))
+                .extracting(SpringKeysTest::bytes)
+                .doesNotHaveDuplicates();
+    }
+
+    private enum Size {
+        SMALL;
+
+        @Override
+        public String toString() {
+            return "a size";
+        }
+    }
+
+    @Test
+    void anEnumIsItsName() {
+        assertThat(bytes(Size.SMALL)).asString().isEqualTo("SMALL");
+    }
+
+    @Test
+    void aKeyThatIsNotSerializableSaysWhatToDo() {
+        assertThatThrownBy(() -> bytes(new Object()))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("implement Serializable");
+    }
+}
