@@ -180,6 +180,8 @@ final class Evictions {
             then.accept(false);
             return;
         }
+        // The version has to be of now. A ballot that was prepared with the change before is as old as the value.
+        coordinator.leases.drop(key);
         underWay++;
         coordinator.change(key, coordinator.now(), deadlineNanos(), change, null, outcome -> {
             underWay--;

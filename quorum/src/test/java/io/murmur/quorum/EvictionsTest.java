@@ -218,6 +218,32 @@ class EvictionsTest {
         assertThat(bench.storage.used).containsExactly(new Uses.Used(used, 2, true));
     }
 
+    /** From the third atomic operation of a key on, a ballot would be ready that is as old as the second. A value of that version would be the oldest again at once. */
+    @Test
+    void aValueThatGetsRoundAfterRoundIsTheYoungestEachTime() {
+        CacheSettings cache = small().within(new CacheBudget(Long.MAX_VALUE, VALUES - 1, CacheBudget.Eviction.LRU));
+        Bench alone = new Bench(Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
+        List<Key> keys = hold(SELF);
+        alone.storage.held.putAll(heldBy(keys));
+        keys.forEach(key -> alone.storage.used.add(new Uses.Used(key, Uses.MAX_USES, true)));
+        alone.adopt(alone.ring);
+        Key watched = keys.get(0);
+        int rounds = 0;
+
+        for (int second = 0; second < 12; second++) {
+            Cell before = alone.storage.held.get(watched);
+            long beforeMillis = alone.clock().wallMillis();
+            alone.pass(Duration.ofSeconds(1));
+            Cell after = Objects.requireNonNull(alone.storage.held.get(watched));
+            if (!after.equals(before)) {
+                rounds++;
+                assertThat(after.version().wallMillis()).isGreaterThanOrEqualTo(beforeMillis);
+            }
+        }
+
+        assertThat(rounds).isGreaterThanOrEqualTo(3);
+    }
+
     @Test
     void aCacheThatIsMadeAnewHasNoHitsOfTheFormerOne() {
         Caches caches = Caches.of(Map.of());
