@@ -240,6 +240,11 @@ final class Bench {
     }
 
     Bench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp) {
+        this(ring, change, seed, greatestTimestamp, new BudgetShares());
+    }
+
+    /** @param shares the same for all shards of the node */
+    Bench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp, BudgetShares shares) {
         this.ring = ring;
         RingSource rings = new RingSource() {
             @Override
@@ -268,6 +273,7 @@ final class Bench {
         shard = new QuorumShard(
                 environment,
                 change.apply(withBackgroundRepairShare(QuorumSettings.of(caches, SHARD), 0)),
+                shares,
                 greatestTimestamp,
                 0);
     }
