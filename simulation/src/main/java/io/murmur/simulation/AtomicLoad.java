@@ -28,6 +28,10 @@ final class AtomicLoad implements Load {
     private static final Duration DRIFT = ClusterScenario.MAX_CLOCK_DRIFT.plusMillis(2);
 
     private static final int LAST_READS = 2;
+
+    /** More, since a value that one read has found evicted might come back with a later one. */
+    private static final int LAST_READS_WITH_EVICTION = 6;
+
     private static final int MAX_TRIES = 40;
     private static final long PAUSE_MILLIS = 100;
 
@@ -194,7 +198,8 @@ final class AtomicLoad implements Load {
         Audit(List<NodeId> coordinators, RandomGenerator random) {
             this.coordinators = coordinators;
             this.random = random;
-            for (int i = 0; i < LAST_READS; i++) {
+            int reads = place.settings().areValuesEvicted() ? LAST_READS_WITH_EVICTION : LAST_READS;
+            for (int i = 0; i < reads; i++) {
                 left.addAll(keys);
             }
         }

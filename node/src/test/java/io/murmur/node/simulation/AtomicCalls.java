@@ -16,6 +16,7 @@ import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Clear;
 import io.murmur.simulation.register.RegisterAction.Delete;
+import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterAction.Write;
 import io.murmur.simulation.register.RegisterEffect;
 import io.murmur.simulation.register.RegisterEffect.Life;
@@ -33,8 +34,11 @@ final class AtomicCalls {
 
     private final Engine engine;
     private final NodeEnvironment environment;
+    private final boolean areReadsGets;
 
-    AtomicCalls(Engine engine, NodeEnvironment environment) {
+    /** @param areReadsGets whether a read is a get at SERIAL; otherwise it is an atomic operation that changes nothing, and outbids those under way */
+    AtomicCalls(Engine engine, NodeEnvironment environment, boolean areReadsGets) {
+        this.areReadsGets = areReadsGets;
         this.engine = engine;
         this.environment = environment;
     }
@@ -68,6 +72,8 @@ final class AtomicCalls {
             case Delete delete
             when !delete.atomic() ->
                 request(new ClientRequest.Delete(0, 0, deadlineNanos, key, Level.QUORUM, false, false, origin), then);
+            case Read ignored
+            when areReadsGets -> request(new ClientRequest.Get(0, 0, deadlineNanos, key, Level.SERIAL), then);
             case Clear ignored -> request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin), then);
             default -> {
                 Consumer<CasOutcome<Optional<String>>> told = outcome -> then.accept(result(outcome));

@@ -32,13 +32,28 @@ enum Memory {
     ROUNDS_ALONE(LONG.hintWindow, LONG.purgeAfter, 0),
 
     /** Caches have a budget of few values on each node, and evict the others. */
-    BOUNDED(BRIEF.hintWindow, BRIEF.purgeAfter, 0, CacheBudget.Eviction.LRU),
+    BOUNDED(fewValues(CacheBudget.Eviction.LRU)),
 
     /** The same by S3-FIFO. */
-    BOUNDED_LFU(BRIEF.hintWindow, BRIEF.purgeAfter, 0, CacheBudget.Eviction.LFU),
+    BOUNDED_LFU(fewValues(CacheBudget.Eviction.LFU)),
 
     /** The same, but that only values with a time to live go. */
-    BOUNDED_TTL(BRIEF.hintWindow, BRIEF.purgeAfter, 0, CacheBudget.Eviction.TTL),
+    BOUNDED_TTL(fewValues(CacheBudget.Eviction.TTL)),
+
+    /** As {@link #BOUNDED}, with a budget of bytes. */
+    BYTES(fewBytes(CacheBudget.Eviction.LRU)),
+
+    /** As {@link #BOUNDED_LFU}, with a budget of bytes. */
+    BYTES_LFU(fewBytes(CacheBudget.Eviction.LFU)),
+
+    /** As {@link #BOUNDED_TTL}, with a budget of bytes. */
+    BYTES_TTL(fewBytes(CacheBudget.Eviction.TTL)),
+
+    /** {@link SuddenEvictions} take values while atomic operations change them, and reads ask for no promises. */
+    YOUNG_MARKS(mostValues()),
+
+    /** {@link SuddenEvictions} take values that the purge boundary has passed. */
+    OLD_MARKS(mostValues()),
 
     /** Clients keep what they have read until they are told that it has changed. */
     KEPT(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
@@ -49,22 +64,45 @@ enum Memory {
     /** The same, while deletions are soon forgotten. */
     FOLLOWED_BRIEFLY(BRIEF.hintWindow, BRIEF.purgeAfter, 0);
 
-    private static final int FEW_VALUES = 4;
-
     final Duration hintWindow;
     final Duration purgeAfter;
     private final double looseShare;
+    private final long maxBytes;
+    private final long maxEntries;
     private final CacheBudget.Eviction eviction;
 
     Memory(Duration hintWindow, Duration purgeAfter, double looseShare) {
-        this(hintWindow, purgeAfter, looseShare, CacheBudget.Eviction.NONE);
+        this(
+                hintWindow,
+                purgeAfter,
+                looseShare,
+                new CacheBudget(Long.MAX_VALUE, Long.MAX_VALUE, CacheBudget.Eviction.NONE));
     }
 
-    Memory(Duration hintWindow, Duration purgeAfter, double looseShare, CacheBudget.Eviction eviction) {
-        this.eviction = eviction;
+    Memory(CacheBudget budget) {
+        this(Duration.ofSeconds(6), Duration.ofSeconds(8), 0, budget);
+    }
+
+    Memory(Duration hintWindow, Duration purgeAfter, double looseShare, CacheBudget budget) {
+        this.maxBytes = budget.maxBytes();
+        this.maxEntries = budget.maxEntries();
+        this.eviction = budget.eviction();
         this.hintWindow = hintWindow;
         this.purgeAfter = purgeAfter;
         this.looseShare = looseShare;
+    }
+
+    private static CacheBudget fewValues(CacheBudget.Eviction eviction) {
+        return new CacheBudget(Long.MAX_VALUE, 4, eviction);
+    }
+
+    private static CacheBudget mostValues() {
+        return new CacheBudget(Long.MAX_VALUE, 20, CacheBudget.Eviction.LRU);
+    }
+
+    /** Returns room for two to four values. */
+    private static CacheBudget fewBytes(CacheBudget.Eviction eviction) {
+        return new CacheBudget(256, Long.MAX_VALUE, eviction);
     }
 
     private ScenarioSettings scenario() {
@@ -72,8 +110,9 @@ enum Memory {
     }
 
     private ScenarioSettings scenario(boolean isFollowed) {
-        return new ScenarioSettings(
-                looseShare, Duration.ofSeconds(3), purgeAfter, true, true, eviction, this == KEPT, isFollowed);
+        // Values are to be older than the marks when they are read for the last time.
+        Duration settling = Duration.ofSeconds(this == OLD_MARKS ? 40 : 3);
+        return new ScenarioSettings(looseShare, settling, purgeAfter, true, true, eviction, this == KEPT, isFollowed);
     }
 
     static Memory of(long seed) {
@@ -82,8 +121,8 @@ enum Memory {
 
     /** Returns the caches of a node. */
     Map<String, CacheSettings> caches(PlantedBug bug) {
-        CacheBudget budget = bug.inBudget(new CacheBudget(Long.MAX_VALUE, FEW_VALUES, eviction));
-        return eviction != CacheBudget.Eviction.NONE
+        CacheBudget budget = bug.inBudget(new CacheBudget(maxBytes, maxEntries, eviction));
+        return budget.isBounded()
                 ? ClusterScenario.CACHES.values().stream()
                         .collect(Collectors.toMap(CacheSettings::name, cache -> cache.within(budget)))
                 : ClusterScenario.CACHES;
@@ -122,10 +161,10 @@ enum Memory {
         };
     }
 
-    /** The ring changes in every fifth seed. */
+    /** The ring changes in every fifth seed, and four seeds of eleven have {@link SuddenEvictions}. */
     static Seeds.Scenario atomicBounded(PlantedBug bug) {
         return (seed, transcript) -> {
-            Memory memory = evicting(seed);
+            Memory memory = seed % 11 < 2 ? YOUNG_MARKS : seed % 11 < 4 ? OLD_MARKS : evicting(seed);
             return seed % 5 == 0
                     ? AtomicScenario.run(seed, memory.scenario(), MurmurProcess.changing(bug, memory), transcript)
                     : AtomicScenario.run(seed, memory.scenario(), MurmurProcess.with(bug, memory), transcript);
@@ -134,7 +173,14 @@ enum Memory {
 
     /** By sevens, since seeds choose other things by twos to fives. */
     private static Memory evicting(long seed) {
-        return seed % 7 < 3 ? BOUNDED_LFU : seed % 7 < 5 ? BOUNDED : BOUNDED_TTL;
+        return switch ((int) (seed % 7)) {
+            case 0, 1 -> BOUNDED_LFU;
+            case 2 -> BYTES_LFU;
+            case 3 -> BOUNDED;
+            case 4 -> BYTES;
+            case 5 -> BOUNDED_TTL;
+            default -> BYTES_TTL;
+        };
     }
 
     /** The ring changes in every fifth seed. */

@@ -118,7 +118,7 @@ final class MurmurProcess implements SimulatedProcess {
         this.shards = bug == PlantedBug.NONE ? drawn : 1;
         this.engine = Engine.open(settings(), environment(), new Planted(), new Told());
         requireNoDamage(engine.store());
-        this.calls = new AtomicCalls(engine, environment);
+        this.calls = new AtomicCalls(engine, environment, memory == Memory.YOUNG_MARKS);
         this.kept = new KeptValues(engine, environment);
         engine.start(
                 member -> new EndpointAttributes(member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", 1));
@@ -230,7 +230,8 @@ final class MurmurProcess implements SimulatedProcess {
     private final class Planted implements Interception {
         @Override
         public Storage storage(Storage storage) {
-            return new ArrivalOrder(bug.inStorage(storage));
+            return new ArrivalOrder(bug.inStorage(
+                    storage, slot -> engine.store().purgeBoundaries(0).of(slot)));
         }
 
         @Override
@@ -456,9 +457,13 @@ final class MurmurProcess implements SimulatedProcess {
             Duration timeout,
             @Nullable Origin origin,
             Consumer<RegisterOperation.Result> then) {
-        if (engine.ring() == null || isStopping) {
+        Ring ring = engine.ring();
+        if (ring == null || isStopping) {
             then.accept(new RegisterOperation.NotDone("not served"));
         } else {
+            if (memory == Memory.OLD_MARKS) {
+                SuddenEvictions.behindThePurgeBoundary(key, ring, environment);
+            }
             long now = environment.clock().monotonicNanos();
             Origin here = origin == null ? null : bug.inOrigin(new Origin(origin.version(), now, origin.again()));
             calls.call(key, action, now + timeout.toNanos(), here, then);
@@ -534,9 +539,11 @@ final class MurmurProcess implements SimulatedProcess {
         requireNoDamage(engine.store());
         switch (message) {
             case PeerRequest request -> {
-                if (engine.ring() != null) {
-                    asked.put(new Asked(from, request.id()), request);
-                    engine.receive(from, bug.inPeerRequest(request, new Rings()));
+                Ring ring = engine.ring();
+                if (ring != null && memory == Memory.YOUNG_MARKS && request instanceof PeerRequest.Accept accept) {
+                    SuddenEvictions.belowAPromise(accept, ring, environment, () -> serve(from, accept));
+                } else if (ring != null) {
+                    serve(from, request);
                 }
             }
             case SyncRequest request -> {
@@ -566,6 +573,13 @@ final class MurmurProcess implements SimulatedProcess {
                 }
             }
             default -> engine.receive(from, message);
+        }
+    }
+
+    private void serve(NodeId from, PeerRequest request) {
+        if (!bug.serves(request, engine.store().shard(0))) {
+            asked.put(new Asked(from, request.id()), request);
+            engine.receive(from, bug.inPeerRequest(request, new Rings()));
         }
     }
 

@@ -42,10 +42,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -603,9 +604,31 @@ enum PlantedBug {
     EVICT_WITHOUT_A_TRACE(Scenario.BOUNDED) {
         @Override
         Storage inStorage(Storage storage) {
+            return withoutTraces(storage, (key, cell) -> isEvictedByAge(cell));
+        }
+    },
+
+    /** An owner says what it has evicted only until the purge boundary has passed the mark's version. */
+    FORGET_A_MARK_BEHIND_THE_PURGE_BOUNDARY(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        Storage inStorage(Storage storage, IntToLongFunction purgeBoundaries) {
             return withoutTraces(
                     storage,
-                    cell -> cell instanceof Cell.Tombstone && cell.version().isOfNobody());
+                    (key, cell) -> isEvictedByAge(cell)
+                            && PurgeBoundaries.isPast(cell, purgeBoundaries.applyAsLong(key.slot())));
+        }
+    },
+
+    /** A mark that evicts is stored, and the acceptor does not hear of it: so the mark counts as settled, whatever was promised before it came. */
+    SETTLE_A_MARK_BELOW_A_PROMISE(Scenario.ATOMIC_BOUNDED) {
+        @Override
+        boolean serves(PeerRequest request, Storage storage) {
+            if (request instanceof PeerRequest.Write write
+                    && ClearMark.isEviction(write.key(), write.cell().version())) {
+                storage.write(write.key(), write.cell(), Durability.FSYNC, ignored -> {});
+                return true;
+            }
+            return false;
         }
     },
 
@@ -613,7 +636,7 @@ enum PlantedBug {
     EVICT_WITHOUT_A_GHOST(Scenario.BOUNDED) {
         @Override
         Storage inStorage(Storage storage) {
-            return withoutTraces(storage, Cell::isGhost);
+            return withoutTraces(storage, (key, cell) -> Cell.isGhost(cell));
         }
     },
 
@@ -929,8 +952,22 @@ enum PlantedBug {
         return storage;
     }
 
+    /** Returns the same, for a bug that needs the purge boundary of each slot. */
+    Storage inStorage(Storage storage, IntToLongFunction purgeBoundaries) {
+        return inStorage(storage);
+    }
+
+    /** Returns whether the bug has served another node's request in place of the replica. */
+    boolean serves(PeerRequest request, Storage storage) {
+        return false;
+    }
+
+    private static boolean isEvictedByAge(Cell cell) {
+        return cell instanceof Cell.Tombstone && cell.version().isOfNobody();
+    }
+
     /** Returns a storage in which some cells are read as nothing. */
-    private static Storage withoutTraces(Storage storage, Predicate<Cell> isTrace) {
+    private static Storage withoutTraces(Storage storage, BiPredicate<Key, Cell> isTrace) {
         return new AlteredStorage(storage) {
             @Override
             public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
@@ -944,7 +981,7 @@ enum PlantedBug {
                         outcome -> then.accept(
                                 outcome instanceof ReadOutcome.Found found
                                                 && found.cell() != null
-                                                && isTrace.test(found.cell())
+                                                && isTrace.test(key, found.cell())
                                         ? ReadOutcome.Found.NOTHING
                                         : outcome));
             }
