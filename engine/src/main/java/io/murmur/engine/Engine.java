@@ -6,6 +6,8 @@ import io.murmur.kernel.RingSource;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
+import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.EndpointAttributes;
 import io.murmur.kernel.message.GossipMessage;
 import io.murmur.kernel.message.Handshake;
@@ -371,6 +373,12 @@ public final class Engine implements Receiver {
                 }
             }
             case PeerReply reply -> toAsker(from, reply);
+            case CompareDigests request -> {
+                if (ring() != null) {
+                    router.compare(from, request);
+                }
+            }
+            case DigestsCompared reply -> toAsker(from, reply);
             case SyncRequest request -> {
                 if (ring() != null) {
                     EngineShard shard = shards.get(request.partition() % shards.size());

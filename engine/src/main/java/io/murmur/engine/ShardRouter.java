@@ -4,7 +4,9 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientReply.Result;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.kernel.wire.MessageCodec;
@@ -15,6 +17,7 @@ import io.murmur.quorum.KeysCall;
 import io.murmur.quorum.KeysOutcome;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -77,6 +80,17 @@ final class ShardRouter {
                 epoch[0] = Math.max(epoch[0], part.epoch());
                 whole.add(((ClientReply.One) part).result());
             });
+        }
+    }
+
+    /** Hands another node's reads to each shard that has some of their keys. */
+    void compare(NodeId from, CompareDigests request) {
+        BitSet asked = new BitSet();
+        request.reads()
+                .forEach(read -> asked.set(shardOfSlot.applyAsInt(read.key().slot())));
+        for (int index = asked.nextSetBit(0); index >= 0; index = asked.nextSetBit(index + 1)) {
+            EngineShard shard = shards.get(index);
+            shard.loop().run(() -> shard.quorum().receive(from, request));
         }
     }
 

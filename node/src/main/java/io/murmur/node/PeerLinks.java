@@ -8,7 +8,6 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.transport.Connection;
@@ -150,7 +149,10 @@ final class PeerLinks implements Network, Liveness {
                 : (mayGoBack(message) && wayBack.answer(to, message));
         if (!sent) {
             dropped.increment();
-            if (link != null && link.isReady() && message instanceof PeerRequest request) {
+            if (link != null
+                    && link.isReady()
+                    && message instanceof Message.Request request
+                    && !(request instanceof SyncRequest)) {
                 // Whoever asked need not wait until its time is over.
                 Failure full = new Failure.Overloaded("too much waits to be sent to " + link.name);
                 loop.execute(() -> listener.received(to, new PeerReply.Refused(request.id(), request.epoch(), full)));
@@ -164,7 +166,7 @@ final class PeerLinks implements Network, Liveness {
     }
 
     private static boolean mayGoBack(Message message) {
-        return !(message instanceof PeerRequest || message instanceof SyncRequest);
+        return !(message instanceof Message.Request);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.murmur.kernel.message.IdentityClaim;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.wire.MalformedException;
 import io.murmur.node.security.Authenticator;
@@ -181,8 +180,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             case Handshake.Rejected refusal -> refusedBy(ctx, refusal);
             case Handshake unexpected -> breakOff(ctx, "it greeted twice");
             // A member that has a ring asks one that has none yet: lost, like any message may be.
-            case Message early
-            when node != null && needsRing(early) && !server.hasRing() -> LOG.debug("without a ring: {}", early);
+            case Message.Request early when node != null && !server.hasRing() -> LOG.debug("without a ring: {}", early);
             case Message fromPeer when node != null -> receiver.receive(node, fromPeer);
             case Message unexpected ->
                 breakOff(ctx, "it sent an unexpected " + unexpected.getClass().getSimpleName());
@@ -198,10 +196,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             reads.endRow();
         }
         ctx.fireChannelReadComplete();
-    }
-
-    private static boolean needsRing(Message message) {
-        return message instanceof PeerRequest || message instanceof SyncRequest;
     }
 
     private void greet(ChannelHandlerContext ctx, Message message) {

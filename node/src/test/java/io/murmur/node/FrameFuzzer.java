@@ -8,6 +8,8 @@ import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
+import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
@@ -92,6 +94,9 @@ final class FrameFuzzer {
                 new PeerReply.BallotRejected(25, 1, version),
                 new PeerReply.ReadReply(15, 1, live),
                 new PeerReply.DigestReply(16, 1, new Digest(version, 17)),
+                new CompareDigests(
+                        28, 1, deadline, List.of(new CompareDigests.Read(29, 1, key, true, Digest.of(live)))),
+                new DigestsCompared(28, 1, 1, 2),
                 new PeerReply.Refused(18, 1, new Failure.BadRequest("no")));
     }
 

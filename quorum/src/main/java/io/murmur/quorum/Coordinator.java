@@ -3,7 +3,6 @@ package io.murmur.quorum;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Level;
 import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Storage;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.HybridClock;
@@ -55,10 +54,11 @@ final class Coordinator {
     final CasTurns turns = new CasTurns();
     final ReadRepairs repairs;
     final GroupChanges groups = new GroupChanges(this);
-    private final SlowCalls slowCalls;
+    final MemoryReads memoryReads;
+    final SlowCalls slowCalls;
+    final long readTimeoutNanos;
     private final ClientReplies replies;
     private final Map<Key, CasProposer> changes = new HashMap<>();
-    private final long readTimeoutNanos;
     private final long writeTimeoutNanos;
     private int callsUnderWay;
 
@@ -83,6 +83,7 @@ final class Coordinator {
         this.writeTimeoutNanos = settings.writeTimeout().toNanos();
         this.repairs = new ReadRepairs(readTimeoutNanos);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
+        this.memoryReads = new MemoryReads(this, replica);
         this.replies = new ClientReplies(environment, settings, slowCalls);
     }
 
@@ -167,15 +168,19 @@ final class Coordinator {
             return;
         }
         ReplicaPlan placement = plans.placement(key, cache.replicas());
-        boolean asksOneAlone = ReadCall.asksOneAlone(level);
-        boolean isSampled = asksOneAlone && environment.random().nextDouble() < settings.backgroundRepairShare();
+        boolean isSampled =
+                ReadCall.asksOneAlone(level) && environment.random().nextDouble() < settings.backgroundRepairShare();
+        boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
+        boolean needsTrack =
+                isSampled || slowCalls.isSlow(0) || (request instanceof ClientRequest.Get get && get.traced());
         CasProposer underway = changes.isEmpty() ? null : changes.get(key);
-        if (underway == null && asksOneAlone && !isSampled && isReadAtOnce(request, key, placement, caller)) {
+        if (underway == null
+                && !needsTrack
+                && memoryReads.take(key, level, placement, request.deadlineNanos(), isUse, caller)) {
             return;
         }
         TraceRecorder track =
                 track(Trace.Kind.GET, now(), request.deadlineNanos(), key, level, placement, readTimeoutNanos, caller);
-        boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
         PendingRead read = new PendingRead(new ReadCall(this, track, placement, isSampled, isUse));
         CasCall<?> before = underway == null ? null : underway.last();
         if (before == null) {
@@ -183,39 +188,6 @@ final class Coordinator {
         } else {
             read.startBehind(before);
         }
-    }
-
-    /**
-     * Answers a read of one owner when that is this node, and its copy is in memory: what a {@link PendingRead} would come to, without its
-     * books. Where somebody wants the books, or the partition moves, they are kept.
-     */
-    private boolean isReadAtOnce(ClientRequest request, Key key, ReplicaPlan placement, Caller caller) {
-        if (placement.self < 0
-                || placement.lists.length > 1
-                || slowCalls.isEachSlow()
-                || (request instanceof ClientRequest.Get get && get.traced())) {
-            return false;
-        }
-        Storage.ReadOutcome.Found found = environment.storage().readAtOnce(key);
-        if (found == null) {
-            return false;
-        }
-        hedgeBudget.earn();
-        Cell cell = found.cell();
-        // Looking at the clock would be a tenth of all this: only what expires needs it, and no deadline has a use for
-        // "too late" here.
-        boolean canExpire = cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
-        Cell.Live visible = Cell.visible(cell, canExpire ? environment.clock().wallMillis() : 0);
-        if (GroupLock.of(visible) != null) {
-            return false;
-        }
-        if (visible == null) {
-            counters.missed(key, cell);
-        }
-        counters.read(key, visible != null);
-        SharedUses.share(this, key, visible, placement, 1 << placement.self);
-        caller.answer(new ClientReply.Value(visible, cell == null ? null : cell.version(), 1), null);
-        return true;
     }
 
     private void put(
@@ -351,7 +323,7 @@ final class Coordinator {
     }
 
     /** @param sinceNanos from when its time counts */
-    private TraceRecorder track(
+    TraceRecorder track(
             Trace.Kind kind,
             long sinceNanos,
             long askedNanos,
@@ -476,10 +448,15 @@ final class Coordinator {
         callsUnderWay++;
     }
 
+    /** A call without a track is about to be answered, or to get one. */
+    void ended() {
+        callsUnderWay--;
+    }
+
     /** A call has been answered, or is about to be. */
     void ended(TraceRecorder call) {
-        callsUnderWay--;
-        if (slowCalls.isSlow(call)) {
+        ended();
+        if (slowCalls.isSlow(call.tookNanos())) {
             counters.slowCalls++;
         }
     }

@@ -7,6 +7,7 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
+import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +127,7 @@ final class PendingRead implements Pending {
         id = coordinator.calls.open(this);
         int targets = requirement.nearest(alive, call.nearest, placement);
         askedFirst = targets;
-        int first = firstOf(targets);
+        int first = call.firstOf(targets);
         // The others' answers take a round trip, so they are asked before the nearest, which may be the own copy.
         for (int place = 0; place < placement.size(); place++) {
             if (place != first && (targets & (1 << place)) != 0) {
@@ -140,21 +141,39 @@ final class PendingRead implements Pending {
         }
     }
 
+    /**
+     * Goes on with a read of a {@link ReadBatch}, which has found the own cell and has asked another owner under this id.
+     *
+     * @param isLate whether it is time to hedge
+     */
+    void goOn(long askedId, @Nullable Cell own, NodeId other, boolean isLate) {
+        id = askedId;
+        startedNanos = call.track.startedNanos;
+        askedForCell = 1 << placement.self;
+        asked = askedForCell | 1 << placement.placeOf(other);
+        askedFirst = asked;
+        lost = placement.all() & ~coordinator.plans.alive(placement) & ~asked;
+        call.track.readInBatch(other);
+        answers.add(placement.self, new PeerReply.ReadReply(id, placement.epoch, own, PeerReply.Standing.FORGOTTEN));
+        if (coordinator.plans.isOutdated(placement)) {
+            routeAgain();
+            return;
+        }
+        coordinator.calls.await(id, this);
+        awaitOutcome();
+        if (isLate) {
+            hedge();
+        } else {
+            scheduleHedge();
+        }
+    }
+
     private void startAgain() {
         if (coordinator.plans.isOutdated(placement)) {
             routeAgain();
         } else {
             start();
         }
-    }
-
-    private int firstOf(int places) {
-        for (int place : call.nearest) {
-            if ((places & (1 << place)) != 0) {
-                return place;
-            }
-        }
-        throw new IllegalStateException("a level that asks for no owner");
     }
 
     private void askCell(int place, Reason why) {
@@ -180,21 +199,8 @@ final class PendingRead implements Pending {
         if (call.replacements(asked | lost, answered()) == 0) {
             return;
         }
-        long delayNanos = 0;
-        long bestNanos = Long.MAX_VALUE;
-        for (int place = 0; place < placement.size(); place++) {
-            long p99Nanos =
-                    coordinator.plans.latency(placement.owners.get(place)).p99Nanos();
-            if (isAwaited(place)) {
-                delayNanos = Math.max(delayNanos, p99Nanos);
-            }
-            if (place != placement.self) {
-                bestNanos = Math.min(bestNanos, p99Nanos);
-            }
-        }
-        // An owner that has stopped has taken for ever of late: that is no reason to wait for it.
-        long mostNanos = Math.max(2 * bestNanos, LatencyWindow.UNKNOWN_P99_NANOS);
-        hedge = coordinator.environment.timers().after(Duration.ofNanos(Math.min(delayNanos, mostNanos)), this::hedge);
+        long delayNanos = coordinator.plans.hedgeDelayNanos(placement, asked & ~lost & ~answers.all());
+        hedge = coordinator.environment.timers().after(Duration.ofNanos(delayNanos), this::hedge);
     }
 
     private boolean isAwaited(int place) {
@@ -368,7 +374,7 @@ final class PendingRead implements Pending {
     /** Enough digests are there but no cell yet: its owner is slow or refused, and another has been or is now asked. */
     private void askForACell(int answered) {
         if ((askedForCell & ~lost) == 0) {
-            askCell(firstOf(answered), Reason.REPLACEMENT);
+            askCell(call.firstOf(answered), Reason.REPLACEMENT);
         }
     }
 

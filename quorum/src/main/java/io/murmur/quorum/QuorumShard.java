@@ -8,6 +8,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumShard {
 
     private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
     private final CasAcceptor ballots;
     private final RecentWrites recentWrites;
     private final Replica replica;
@@ -55,6 +57,7 @@ public final class QuorumShard {
             long greatestTimestamp,
             long greatestPromise) {
         this.environment = environment;
+        this.settings = settings;
         HybridClock hybridClock = new HybridClock(environment.self(), environment.clock(), settings.maxClockDrift());
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
         this.ballots = new CasAcceptor(hybridClock, environment.storage(), greatestTimestamp, greatestPromise);
@@ -98,6 +101,11 @@ public final class QuorumShard {
             coordinator.leases.drop(write.key());
         }
         replica.handle(from, request, reply -> environment.network().send(from, reply));
+    }
+
+    /** A coordinator asks for many keys, of which some may be this shard's. */
+    public void receive(NodeId from, CompareDigests request) {
+        DigestComparison.answer(environment, settings, replica, from, request);
     }
 
     /** These are about to be read: see {@link Storage#expect}. */

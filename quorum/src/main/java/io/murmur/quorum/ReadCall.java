@@ -68,6 +68,16 @@ final class ReadCall {
         return requirement.closer(counted, placement.all() & ~tried, nearest, placement);
     }
 
+    /** Returns the place of the nearest of these owners. */
+    int firstOf(int places) {
+        for (int place : nearest) {
+            if ((places & (1 << place)) != 0) {
+                return place;
+            }
+        }
+        throw new IllegalStateException("a level that asks for no owner");
+    }
+
     PeerRequest.Read read(long id) {
         return new PeerRequest.Read(id, placement.epoch, track.deadlineNanos, track.key, isUse);
     }

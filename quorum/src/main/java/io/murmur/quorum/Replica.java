@@ -84,7 +84,11 @@ final class Replica {
      * @param from whose coordinator asks
      */
     void handle(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {
-        long arrivedNanos = clock.monotonicNanos();
+        handle(from, request, clock.monotonicNanos(), reply);
+    }
+
+    /** The same for one of many requests that have come just now. */
+    void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         long leftNanos = request.deadlineNanos() - arrivedNanos;
         if (leftNanos <= 0) {
             counters.expiredRequests++;
@@ -162,6 +166,21 @@ final class Replica {
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
             case PeerRequest.Accept accept -> accept(accept, epoch, arrivedNanos, reply);
         }
+    }
+
+    /** See {@link Storage#readAtOnce}. */
+    ReadOutcome.@Nullable Found readAtOnce(Key key, boolean isUse) {
+        Uses.Used before = isUse ? null : storage.uses().of(key);
+        ReadOutcome.Found found = storage.readAtOnce(key);
+        if (before != null) {
+            storage.uses().set(before);
+        }
+        return found;
+    }
+
+    /** Returns whether an atomic operation under way may miss a cell that is held. */
+    boolean isUnsettled(Key key, Cell held) {
+        return ballots.standing(key, held) == PeerReply.Standing.UNSETTLED;
     }
 
     private void read(Key key, boolean isUse, Consumer<ReadOutcome> then) {

@@ -183,6 +183,23 @@ final class ReplicaPlans {
         return (ring << 50) + Math.min(meanNanos, (1L << 50) - 1);
     }
 
+    /** Returns how long the owners at these places are waited for before another one is asked as well: as long as 99 of their 100 answers take. */
+    long hedgeDelayNanos(ReplicaPlan placement, int awaited) {
+        long delayNanos = 0;
+        long bestNanos = Long.MAX_VALUE;
+        for (int place = 0; place < placement.size(); place++) {
+            long p99Nanos = latency(placement.owners.get(place)).p99Nanos();
+            if ((awaited & (1 << place)) != 0) {
+                delayNanos = Math.max(delayNanos, p99Nanos);
+            }
+            if (place != placement.self) {
+                bestNanos = Math.min(bestNanos, p99Nanos);
+            }
+        }
+        // An owner that has stopped has taken for ever of late: that is no reason to wait for it.
+        return Math.min(delayNanos, Math.max(2 * bestNanos, LatencyWindow.UNKNOWN_P99_NANOS));
+    }
+
     LatencyWindow latency(NodeId owner) {
         return latencies.computeIfAbsent(owner, ignored -> new LatencyWindow());
     }

@@ -19,17 +19,12 @@ final class SlowCalls {
         this.thresholdNanos = thresholdNanos;
     }
 
-    /** Returns whether every call counts as slow, so that each is to be noted. */
-    boolean isEachSlow() {
-        return thresholdNanos == 0;
-    }
-
-    boolean isSlow(TraceRecorder call) {
-        return call.tookNanos() >= thresholdNanos;
+    boolean isSlow(long tookNanos) {
+        return tookNanos >= thresholdNanos;
     }
 
     void addIfSlow(@Nullable TraceRecorder call) {
-        if (call != null && isSlow(call)) {
+        if (call != null && isSlow(call.tookNanos())) {
             add(call);
         }
     }

@@ -152,6 +152,13 @@ final class TraceRecorder {
         note(node, ask, why, why == reason ? begunMicros : micros(), Answer.Plain.NONE);
     }
 
+    /** When the call began, another owner was asked for a digest, and the own cell was found. */
+    void readInBatch(NodeId other) {
+        asked(other, Ask.DIGEST, reason);
+        note(coordinator.environment.self(), Ask.CELL, reason, begunMicros, Answer.Plain.CELL);
+        numbers[(size - 1) * NUMBERS + 1] = begunMicros;
+    }
+
     /** A write of a write's cell, or of what a read has found. */
     private Ask writeIsFor() {
         return kind == Trace.Kind.GET ? Ask.REPAIR : Ask.WRITE;

@@ -15,6 +15,8 @@
  *   <li>{@link io.murmur.quorum.PendingWrite}: one put or delete on its way.
  *   <li>{@link io.murmur.quorum.LateAcknowledgements}: the owners an answered write still waits for, before it leaves them hints.
  *   <li>{@link io.murmur.quorum.PendingRead}: one get on its way: data, digests, hedging.
+ *   <li>{@link io.murmur.quorum.MemoryReads}: gets that need none of that; {@link io.murmur.quorum.ReadBatch}: many of them in one message; {@link
+ *       io.murmur.quorum.DigestComparison}: what an owner does with it.
  *   <li>{@link io.murmur.quorum.ReadRepair}: what follows when the owners disagreed ({@link io.murmur.quorum.Disagreement}); {@link
  *       io.murmur.quorum.ReadRepairs}: how reads of one key share it.
  *   <li>{@link io.murmur.quorum.LateAnswers}: what a hedged or a sampled read learns after it has answered.

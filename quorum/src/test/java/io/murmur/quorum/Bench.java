@@ -18,6 +18,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerReply;
@@ -313,7 +314,8 @@ final class Bench {
     void receive(NodeId from, Message message) {
         switch (message) {
             case PeerRequest request -> shard.receive(from, request);
-            case PeerReply reply -> calls.receive(from, reply);
+            case CompareDigests request -> shard.receive(from, request);
+            case Message.Reply reply -> calls.receive(from, reply);
             default -> throw new AssertionError("nobody sends this here: " + message);
         }
     }

@@ -78,11 +78,12 @@ class ReadsTest {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, cell);
 
-        bench.get(Level.QUORUM);
+        bench.get(Level.ALL);
+        bench.answer(SECOND, cell);
 
         assertThat(bench.replies).isEmpty();
-        bench.answer(SECOND, cell);
-        assertThat(bench.result()).isEqualTo(new Value(cell, cell.version(), 2));
+        bench.answer(THIRD, cell);
+        assertThat(bench.result()).isEqualTo(new Value(cell, cell.version(), 3));
     }
 
     @Test

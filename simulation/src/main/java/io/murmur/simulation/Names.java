@@ -9,6 +9,8 @@ import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.Ballot;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
+import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.GossipMessage;
 import io.murmur.kernel.message.Handshake;
@@ -57,6 +59,15 @@ final class Names {
             case ClientReply reply -> of(reply);
             case PeerRequest request -> of(request);
             case PeerReply reply -> of(reply);
+            case CompareDigests request ->
+                "CompareDigests "
+                        + request.reads().stream()
+                                .map(read -> text(read.key()) + " "
+                                        + of(read.expected().version()))
+                                .collect(Collectors.joining(", "));
+            case DigestsCompared reply ->
+                "DigestsCompared same " + Long.toBinaryString(reply.same()) + ", others "
+                        + Long.toBinaryString(reply.others());
             case SyncRequest request -> of(request);
             case SyncReply reply -> of(reply);
             case RingMessage ring -> of(ring);

@@ -3,6 +3,8 @@ package io.murmur.kernel.wire;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
+import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.GossipMessage;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
@@ -22,8 +24,8 @@ import java.util.zip.CRC32C;
  */
 public final class MessageCodec {
 
-    /** The newest protocol version this code speaks: 9 since changes can be followed. */
-    public static final int PROTOCOL = 10;
+    /** The newest protocol version this code speaks: 11 since many reads travel in one message. */
+    public static final int PROTOCOL = 11;
 
     /** Length and checksum. */
     public static final int HEADER_BYTES = 8;
@@ -114,6 +116,10 @@ public final class MessageCodec {
             PeerCodec.write(out, m, header);
         } else if (message instanceof PeerReply m) {
             PeerCodec.write(out, m);
+        } else if (message instanceof CompareDigests m) {
+            ComparisonCodec.write(out, m, header);
+        } else if (message instanceof DigestsCompared m) {
+            ComparisonCodec.write(out, m);
         } else if (message instanceof RingMessage m) {
             RingMessageCodec.write(out, m);
         } else if (message instanceof SyncRequest m) {
@@ -146,6 +152,9 @@ public final class MessageCodec {
         }
         if (ClientCodec.isReply(type)) {
             return ClientCodec.readReply(type, in.readLong(), in.readVarint(), in);
+        }
+        if (ComparisonCodec.isType(type)) {
+            return ComparisonCodec.read(type, in, header);
         }
         if (type == PublicationCodec.TYPE) {
             return PublicationCodec.read(in);

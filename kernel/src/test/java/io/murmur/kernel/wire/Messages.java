@@ -14,7 +14,9 @@ import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.Ballot;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Credentials;
+import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.EndpointAttributes;
 import io.murmur.kernel.message.EndpointDigest;
 import io.murmur.kernel.message.EndpointLoad;
@@ -301,6 +303,17 @@ final class Messages {
         kinds.put(
                 PeerReply.Refused.class,
                 Combinators.combine(longs(), longs(), failures()).as(PeerReply.Refused::new));
+        Arbitrary<CompareDigests.Read> compared = Combinators.combine(
+                        longs(), longs(), keys(), Arbitraries.of(false, true), cells().map(Digest::of))
+                .as(CompareDigests.Read::new);
+        kinds.put(
+                CompareDigests.class,
+                Combinators.combine(
+                                longs(), longs(), deadlines(), compared.list().ofMaxSize(5))
+                        .as(CompareDigests::new));
+        kinds.put(
+                DigestsCompared.class,
+                Combinators.combine(longs(), longs(), longs(), longs()).as(DigestsCompared::new));
         kinds.putAll(gossip());
         ringMessages(kinds);
         syncMessages(kinds);

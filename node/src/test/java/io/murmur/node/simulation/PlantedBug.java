@@ -16,6 +16,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
@@ -219,6 +220,20 @@ enum PlantedBug {
                     environment.network().send(to, message);
                 }
             });
+        }
+    },
+
+    /** Of many reads in one message an owner says that all have found what was expected. */
+    FIND_ALL_DIGESTS_THE_SAME {
+        @Override
+        NodeEnvironment inEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(
+                            to,
+                            message instanceof DigestsCompared said
+                                    ? new DigestsCompared(said.id(), said.epoch(), said.same() | said.others(), 0)
+                                    : message));
         }
     },
 
