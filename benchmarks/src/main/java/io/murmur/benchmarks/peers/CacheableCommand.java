@@ -1,8 +1,10 @@
 package io.murmur.benchmarks.peers;
 
+import com.google.common.base.Joiner;
 import io.murmur.benchmarks.ResultOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Cache a method of a Spring application by Murmur, Hazelcast, Redisson with one Redis, and Caffeine, one after the other and all again; report hits a second"
+            "Cache a method of a Spring application by Murmur, Hazelcast, Redisson with one Redis, and Caffeine, in turns; report hits a second"
                     + " and how long they take, without near caches and with them.",
             "Needs redis-server on the path, and what \"mvn -Ppeers -DskipTests package\" fetches."
         })
@@ -28,17 +30,14 @@ public final class CacheableCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            description = "for which each cache is measured (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", defaultValue = "2", description = "of a turn (default: ${DEFAULT-VALUE})")
     private int seconds;
 
     @Option(
             names = "--warmup",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "before that, while four JVMs compile (default: ${DEFAULT-VALUE})")
+            description = "of each cache, while four JVMs compile (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds;
 
     @Option(
@@ -46,17 +45,36 @@ public final class CacheableCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "murmur,hazelcast,redisson,murmur-near,hazelcast-near,caffeine",
-            description = "also murmur-near-10s, with a bound of 10 s and not 1 s (default: ${DEFAULT-VALUE})")
+            description = "also murmur-one, which reads at ONE (default: ${DEFAULT-VALUE})")
     private List<String> caches = List.of();
 
     @Option(names = "--keys", defaultValue = "1000", description = "that are asked for (default: ${DEFAULT-VALUE})")
     private int keys;
+
+    @Option(
+            names = "--threads",
+            split = ",",
+            defaultValue = "8",
+            description = "that call; several give rows for each (default: ${DEFAULT-VALUE})")
+    private List<Integer> threads = List.of();
+
+    @Option(names = "--turns", defaultValue = "5", description = "of each row (default: ${DEFAULT-VALUE})")
+    private int turns;
+
+    @Option(
+            names = "--name",
+            defaultValue = "cacheable",
+            description = "of the files of results (default: ${DEFAULT-VALUE})")
+    private String name = "cacheable";
 
     @Mixin
     private ResultOptions results = new ResultOptions();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (seconds < 1 || turns < 1 || keys < 1 || Collections.min(threads) < 1) {
+            throw new IOException("--seconds, --turns, --keys and --threads must be at least 1");
+        }
         String absence = MODULE.absence().orElse(null);
         if (absence != null) {
             spec.commandLine().getErr().println("the comparison cannot be made: " + absence);
@@ -70,10 +88,19 @@ public final class CacheableCommand implements Callable<Integer> {
                         MODULE.classPath(),
                         "io.murmur.benchmarks.peers.cacheable.CacheableComparison",
                         results.folder().toString(),
-                        Integer.toString(seconds),
+                        name,
+                        "--caches",
+                        String.join(",", caches),
+                        "--threads",
+                        Joiner.on(',').join(threads),
+                        "--keys",
                         Integer.toString(keys),
+                        "--warmup",
                         Integer.toString(warmUpSeconds),
-                        String.join(",", caches)))
+                        "--turns",
+                        Integer.toString(turns),
+                        "--seconds",
+                        Integer.toString(seconds)))
                 .inheritIO()
                 .start()
                 .waitFor();

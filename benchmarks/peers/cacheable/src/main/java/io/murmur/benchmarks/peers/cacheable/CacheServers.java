@@ -8,11 +8,14 @@ import com.hazelcast.core.HazelcastInstance;
 import io.murmur.benchmarks.RedisProcesses;
 import io.murmur.benchmarks.peers.HazelcastServers;
 import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
+import io.murmur.client.CacheOptions;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import io.murmur.spring.MurmurProperties;
 import io.murmur.spring.SpringCaches;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,9 +32,8 @@ import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.support.SimpleCacheManager;
 
 /** Servers of a cache on this machine, with a cache manager of Spring that uses them. */
-final class CacheServers implements AutoCloseable {
+final class CacheServers implements Closeable {
 
-    private static final int PORT = 17_400;
     private static final int MEMBERS = 3;
     private static final long NEAR_BYTES = 64 << 20;
 
@@ -56,15 +58,11 @@ final class CacheServers implements AutoCloseable {
         return manager;
     }
 
-    /**
-     * Three nodes of one shard, since they share the cores, with three fsynced copies of each value; a read asks two of them.
-     *
-     * @param staleness the near cache's bound; zero for no near cache
-     */
-    static CacheServers murmur(Path folder, Duration staleness) throws Exception {
+    /** Three nodes of one shard, since they share the cores, with three fsynced copies of each value. A near cache has a bound of 1 s. */
+    static CacheServers murmur(Path folder, int port, ConsistencyLevel reads, boolean isNear) throws Exception {
         return new CacheServers(parts -> {
             LocalCluster cluster =
-                    new LocalCluster(folder, PORT, MEMBERS, MEMBERS, List.of("--set", "shards=1"), List.of());
+                    new LocalCluster(folder, port, MEMBERS, MEMBERS, List.of("--set", "shards=1"), List.of());
             parts.add(cluster::close);
             cluster.prepareFolder();
             cluster.checkPorts();
@@ -75,10 +73,12 @@ final class CacheServers implements AutoCloseable {
             MurmurClient client =
                     MurmurClient.builder().seed(cluster.address(0)).build();
             parts.add(client::close);
+            client.createCache(CachedMethod.CACHE, CacheOptions.DEFAULT.withReadLevel(reads))
+                    .join();
             MurmurProperties properties = new MurmurProperties();
             MurmurProperties.CacheProperties own = new MurmurProperties.CacheProperties();
-            own.setNearBytes(staleness.isZero() ? 0 : NEAR_BYTES);
-            own.setNearStaleness(staleness);
+            own.setNearBytes(isNear ? NEAR_BYTES : 0);
+            own.setNearStaleness(Duration.ofSeconds(1));
             properties.setCaches(Map.of(CachedMethod.CACHE, own));
             SpringCaches caches = new SpringCaches(client, properties);
             parts.add(caches::destroy);
@@ -87,12 +87,12 @@ final class CacheServers implements AutoCloseable {
     }
 
     /** Three members with three copies of each value in memory; a read asks the one that owns the key. */
-    static CacheServers hazelcast(boolean isNear) throws Exception {
+    static CacheServers hazelcast(int port, boolean isNear) throws Exception {
         return new CacheServers(parts -> {
-            List<String> members = List.of("127.0.0.1:" + PORT, "127.0.0.1:" + (PORT + 1), "127.0.0.1:" + (PORT + 2));
+            List<String> members = List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1), "127.0.0.1:" + (port + 2));
             List<BufferedReader> outputs = new ArrayList<>();
             for (int member = 0; member < MEMBERS; member++) {
-                Process process = member(PORT + member, members);
+                Process process = member(port + member, members);
                 parts.add(() -> process.destroyForcibly().onExit().join());
                 outputs.add(process.inputReader());
             }
@@ -142,11 +142,11 @@ final class CacheServers implements AutoCloseable {
     }
 
     /** One Redis that keeps everything in memory. */
-    static CacheServers redisson(Path folder) throws Exception {
+    static CacheServers redisson(Path folder, int port) throws Exception {
         return new CacheServers(parts -> {
-            parts.add(RedisProcesses.one(folder, PORT, RedisProcesses.Appending.NO)::close);
+            parts.add(RedisProcesses.one(folder, port, RedisProcesses.Appending.NO)::close);
             Config config = new Config();
-            config.useSingleServer().setAddress("redis://127.0.0.1:" + PORT);
+            config.useSingleServer().setAddress("redis://127.0.0.1:" + port);
             RedissonClient client = Redisson.create(config);
             parts.add(client::shutdown);
             return over(client.getMap(CachedMethod.CACHE));

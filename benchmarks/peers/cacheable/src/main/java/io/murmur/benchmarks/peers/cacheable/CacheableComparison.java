@@ -1,33 +1,44 @@
 package io.murmur.benchmarks.peers.cacheable;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.io.Closer;
 import io.murmur.benchmarks.Results;
+import io.murmur.client.ConsistencyLevel;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Comparison of what a hit of {@code @Cacheable} costs: one cache after the other, and all of them again. */
+/** Comparison of what a hit of {@code @Cacheable} costs. All caches are there at once, and are called in short turns, so that a machine whose speed changes treats them alike. */
 final class CacheableComparison {
 
-    private static final int THREADS = 8;
-    private static final int ROUNDS = 2;
+    private static final int FIRST_PORT = 17_400;
+    private static final int PORTS_OF_A_CACHE = 10;
+
+    /** Before each turn: a near cache has dropped its values while it was the others' turn. */
+    private static final int SETTLING_SECONDS = 2;
 
     /** One hit in so many is timed, since a clock takes as long as the fastest of them. */
     private static final int TIMED = 16;
 
     private interface Starting {
-        CacheServers start(Path folder) throws Exception;
+        CacheServers start(Path folder, int port) throws Exception;
     }
 
     /** @param cpuNanos processor time of this process for one hit, the cache's client included */
@@ -35,83 +46,112 @@ final class CacheableComparison {
 
     private CacheableComparison() {}
 
-    /** @param arguments the folder for the results, for how many seconds each is measured, of how many keys, after how many seconds of warm-up, and the names of the caches */
+    /** Takes what {@code ./murmur bench cacheable} has been told: the folder for the results, their name, and then the options with their values. */
     public static void main(String[] arguments) throws Exception {
-        int seconds = Integer.parseInt(arguments[1]);
-        int keys = Integer.parseInt(arguments[2]);
-        int warmUp = Integer.parseInt(arguments[3]);
-        Map<String, Starting> caches = new LinkedHashMap<>();
-        caches.put("murmur", folder -> CacheServers.murmur(folder, Duration.ZERO));
-        caches.put("hazelcast", folder -> CacheServers.hazelcast(false));
-        caches.put("redisson", CacheServers::redisson);
-        caches.put("murmur-near", folder -> CacheServers.murmur(folder, Duration.ofSeconds(1)));
-        caches.put("murmur-near-10s", folder -> CacheServers.murmur(folder, Duration.ofSeconds(10)));
-        caches.put("hazelcast-near", folder -> CacheServers.hazelcast(true));
-        caches.put("caffeine", folder -> CacheServers.caffeine());
+        List<String> options = List.of(arguments).subList(2, arguments.length);
+        UnaryOperator<String> option = name -> options.get(options.indexOf(name) + 1);
+        int keys = Integer.parseInt(option.apply("--keys"));
+        int seconds = Integer.parseInt(option.apply("--seconds"));
+        List<Integer> threads = Stream.of(option.apply("--threads").split(","))
+                .map(Integer::valueOf)
+                .toList();
+        Map<String, Starting> caches = chosen(List.of(option.apply("--caches").split(",")));
         Results results = new Results(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
                 "What a hit of @Cacheable costs",
-                "cacheable --seconds " + seconds + " --keys " + keys + " --warmup " + warmUp + " --caches "
-                        + arguments[4],
-                THREADS + " threads, " + keys + " keys, values of 100 characters");
-        List<String> wanted = List.of(arguments[4].split(","));
-        if (!caches.keySet().containsAll(wanted)) {
-            System.err.println("--caches takes " + String.join(", ", caches.keySet()) + ", not " + arguments[4]);
-            System.exit(2);
-        }
-        caches.keySet().retainAll(wanted);
+                "cacheable " + String.join(" ", options),
+                "values of 100 characters; of each row the median turn");
         results.header(
                 "cache",
-                "round",
+                "threads",
                 "hits a second",
+                "in the worst and the best turn",
                 "processor time of the application, µs a hit",
                 "p50, µs",
                 "p99, µs",
                 "missed");
-        for (int round = 1; round <= ROUNDS; round++) {
+        try (Closer running = Closer.create()) {
+            Map<String, CachedMethod> methods = new LinkedHashMap<>();
             for (Map.Entry<String, Starting> cache : caches.entrySet()) {
-                Path folder = Files.createTempDirectory("cacheable");
-                try (CacheServers servers = cache.getValue().start(folder.resolve("data"))) {
-                    report(results, cache.getKey(), round, measured(servers.manager(), warmUp, seconds, keys));
+                Path folder = Files.createTempDirectory("cacheable").resolve("data");
+                int port = FIRST_PORT + PORTS_OF_A_CACHE * methods.size();
+                CacheServers servers = running.register(cache.getValue().start(folder, port));
+                CachedMethod method =
+                        running.register(application(servers.manager())).getBean(CachedMethod.class);
+                LongStream.range(0, keys).forEach(method::find);
+                methods.put(cache.getKey(), method);
+            }
+            for (CachedMethod method : methods.values()) {
+                hits(method, Collections.max(threads), Integer.parseInt(option.apply("--warmup")), keys);
+            }
+            for (int count : threads) {
+                ListMultimap<String, Hits> turns = LinkedListMultimap.create();
+                for (int turn = Integer.parseInt(option.apply("--turns")); turn > 0; turn--) {
+                    for (Map.Entry<String, CachedMethod> cache : methods.entrySet()) {
+                        hits(cache.getValue(), count, SETTLING_SECONDS, keys);
+                        turns.put(cache.getKey(), hits(cache.getValue(), count, seconds, keys));
+                    }
                 }
+                methods.keySet().forEach(cache -> report(results, cache, count, turns.get(cache)));
             }
         }
-        results.write(Path.of(arguments[0]), "cacheable");
+        results.write(Path.of(arguments[0]), arguments[1]);
         // Some clients leave threads.
         System.exit(0);
     }
 
-    private static void report(Results results, String cache, int round, Hits hits) {
-        results.row(
-                cache,
-                round,
-                String.format("%,.0f", hits.perSecond()),
-                String.format("%.2f", hits.cpuNanos() / 1000),
-                String.format("%.1f", hits.nanos().getValueAtPercentile(50) / 1000.0),
-                String.format("%.1f", hits.nanos().getValueAtPercentile(99) / 1000.0),
-                hits.missed());
-        Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("cache", cache);
-        facts.put("round", round);
-        facts.put("hitsPerSecond", hits.perSecond());
-        facts.put("cpuNanos", hits.cpuNanos());
-        facts.put("p50Nanos", hits.nanos().getValueAtPercentile(50));
-        facts.put("p99Nanos", hits.nanos().getValueAtPercentile(99));
-        facts.put("missed", hits.missed());
-        results.fact(facts);
+    private static Map<String, Starting> chosen(List<String> wanted) {
+        Map<String, Starting> caches = new LinkedHashMap<>();
+        caches.put("murmur", (folder, port) -> CacheServers.murmur(folder, port, ConsistencyLevel.QUORUM, false));
+        caches.put("murmur-one", (folder, port) -> CacheServers.murmur(folder, port, ConsistencyLevel.ONE, false));
+        caches.put("hazelcast", (folder, port) -> CacheServers.hazelcast(port, false));
+        caches.put("redisson", CacheServers::redisson);
+        caches.put("murmur-near", (folder, port) -> CacheServers.murmur(folder, port, ConsistencyLevel.QUORUM, true));
+        caches.put("hazelcast-near", (folder, port) -> CacheServers.hazelcast(port, true));
+        caches.put("caffeine", (folder, port) -> CacheServers.caffeine());
+        if (!caches.keySet().containsAll(wanted)) {
+            System.err.println(
+                    "--caches takes " + String.join(", ", caches.keySet()) + ", not " + String.join(",", wanted));
+            System.exit(2);
+        }
+        caches.keySet().retainAll(wanted);
+        return caches;
     }
 
-    private static Hits measured(CacheManager manager, int warmUp, int seconds, int keys) throws InterruptedException {
-        try (AnnotationConfigApplicationContext application = new AnnotationConfigApplicationContext()) {
-            application.registerBean("cacheManager", CacheManager.class, () -> manager);
-            application.register(CachedMethod.class);
-            application.refresh();
-            CachedMethod method = application.getBean(CachedMethod.class);
-            for (long id = 0; id < keys; id++) {
-                method.find(id);
-            }
-            hits(method, warmUp, keys);
-            return hits(method, seconds, keys);
+    private static AnnotationConfigApplicationContext application(CacheManager manager) {
+        AnnotationConfigApplicationContext application = new AnnotationConfigApplicationContext();
+        application.registerBean("cacheManager", CacheManager.class, () -> manager);
+        application.register(CachedMethod.class);
+        application.refresh();
+        return application;
+    }
+
+    private static void report(Results results, String cache, int threads, List<Hits> turns) {
+        List<Hits> sorted = turns.stream()
+                .sorted(Comparator.comparingDouble(Hits::perSecond))
+                .toList();
+        Hits median = sorted.get(sorted.size() / 2);
+        results.row(
+                cache,
+                threads,
+                String.format("%,.0f", median.perSecond()),
+                String.format(
+                        "%,.0f, %,.0f",
+                        sorted.getFirst().perSecond(), sorted.getLast().perSecond()),
+                String.format("%.2f", median.cpuNanos() / 1000),
+                String.format("%.1f", median.nanos().getValueAtPercentile(50) / 1000.0),
+                String.format("%.1f", median.nanos().getValueAtPercentile(99) / 1000.0),
+                turns.stream().mapToLong(Hits::missed).sum());
+        for (Hits hits : turns) {
+            Map<String, Object> facts = new LinkedHashMap<>();
+            facts.put("cache", cache);
+            facts.put("threads", threads);
+            facts.put("hitsPerSecond", hits.perSecond());
+            facts.put("cpuNanos", hits.cpuNanos());
+            facts.put("p50Nanos", hits.nanos().getValueAtPercentile(50));
+            facts.put("p99Nanos", hits.nanos().getValueAtPercentile(99));
+            facts.put("missed", hits.missed());
+            results.fact(facts);
         }
     }
 
@@ -120,18 +160,18 @@ final class CacheableComparison {
                 .getProcessCpuTime();
     }
 
-    private static Hits hits(CachedMethod method, int seconds, int keys) throws InterruptedException {
+    private static Hits hits(CachedMethod method, int callers, int seconds, int keys) throws InterruptedException {
         long missedBefore = method.calls();
         long cpuStart = cpuNanos();
         long start = System.nanoTime();
         long end = start + TimeUnit.SECONDS.toNanos(seconds);
         List<Thread> threads = new ArrayList<>();
-        Histogram all = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
+        Histogram all = new Histogram(TimeUnit.MINUTES.toNanos(1), 2);
         long[] count = {0};
-        for (int number = 0; number < THREADS; number++) {
+        for (int number = 0; number < callers; number++) {
             SplittableRandom random = new SplittableRandom(number);
             Thread thread = new Thread(() -> {
-                Histogram nanos = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
+                Histogram nanos = new Histogram(TimeUnit.MINUTES.toNanos(1), 2);
                 long calls = 0;
                 long now = System.nanoTime();
                 while (now < end) {
