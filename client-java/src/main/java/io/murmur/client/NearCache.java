@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,9 @@ public final class NearCache<K, V> {
     private static final class Held<V> {
         private final Found<V> found;
 
+        /** What was found, two objects nearer: a hit waits for memory most of all. */
+        private final @Nullable V value;
+
         /** Of two the later one is held. */
         private final long orderNanos;
 
@@ -67,6 +71,7 @@ public final class NearCache<K, V> {
 
         Held(Found<V> found, long sinceNanos, long orderNanos) {
             this.found = found;
+            this.value = found.value().orElse(null);
             this.sinceNanos = sinceNanos;
             this.orderNanos = orderNanos;
         }
@@ -92,7 +97,7 @@ public final class NearCache<K, V> {
     /** Returns the value; empty where there is none. Fails as the cache behind it when that has to be asked. */
     public Optional<V> get(K key) {
         Held<V> one = held.get(key);
-        return one != null && isFresh(key, one) ? one.found.value() : read(key, () -> source.find(key));
+        return one != null && isFresh(key, one) ? Optional.ofNullable(one.value) : read(key, () -> source.find(key));
     }
 
     /**
@@ -103,8 +108,8 @@ public final class NearCache<K, V> {
     public Optional<V> get(K key, CacheLoader<? super K, V> by) {
         Held<V> one = held.get(key);
         // That there is nothing may just be for want of a loader.
-        return one != null && one.found.value().isPresent() && isFresh(key, one)
-                ? one.found.value()
+        return one != null && one.value != null && isFresh(key, one)
+                ? Optional.ofNullable(one.value)
                 : read(key, () -> source.find(key, by));
     }
 
@@ -178,7 +183,7 @@ public final class NearCache<K, V> {
     /** Returns the value if this process holds one within the bound. Sends no message, and never waits. */
     public Optional<V> getIfHeld(K key) {
         Held<V> one = held.get(key);
-        return one != null && isFresh(key, one) ? one.found.value() : Optional.empty();
+        return one != null && isFresh(key, one) ? Optional.ofNullable(one.value) : Optional.empty();
     }
 
     public void put(K key, V value) {
