@@ -319,6 +319,7 @@ final class Coordinator {
         }
         // It is newer than the ballot promised ahead, which would only be refused.
         leases.drop(key);
+        memoryReads.send();
         new PendingWrite(this, track, content, times.aged(given), placement, sloppy).start();
     }
 
@@ -420,6 +421,7 @@ final class Coordinator {
             call.fail(drift);
             return;
         }
+        memoryReads.send();
         CasProposer underway = changes.get(track.key);
         if (underway == null) {
             CasProposer first = new CasProposer(this, track.key, placement, call);

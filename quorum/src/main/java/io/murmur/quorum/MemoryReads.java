@@ -31,6 +31,8 @@ final class MemoryReads {
     /** Whom the reads of this turn ask. Partitions with the same owners share their rules. */
     private final IdentityHashMap<QuorumRule, ReadBatch> chosen = new IdentityHashMap<>();
 
+    private boolean isSendDue;
+
     /** @param cell what this node holds; null for nothing */
     record Read(
             Key key,
@@ -95,7 +97,10 @@ final class MemoryReads {
                 return null;
             }
             batch = openTo(placement.owners.get(Integer.numberOfTrailingZeros(others)));
-            chosen.put(rule, batch);
+            // A probe may go to an owner that has stopped, and there are hedges for few reads.
+            if (!coordinator.plans.wasProbe()) {
+                chosen.put(rule, batch);
+            }
         }
         return batch;
     }
@@ -106,15 +111,23 @@ final class MemoryReads {
                 return batch;
             }
         }
-        if (open.isEmpty()) {
-            coordinator.environment.timers().after(Duration.ZERO, this::send);
+        if (!isSendDue) {
+            isSendDue = true;
+            coordinator.environment.timers().after(Duration.ZERO, () -> {
+                isSendDue = false;
+                send();
+            });
         }
         ReadBatch batch = new ReadBatch(coordinator, owner);
         open.add(batch);
         return batch;
     }
 
-    private void send() {
+    /** Sends the open batches: at the end of the turn, and before a write, which must not overtake them. */
+    void send() {
+        if (open.isEmpty()) {
+            return;
+        }
         List<ReadBatch> due = List.copyOf(open);
         open.clear();
         chosen.clear();

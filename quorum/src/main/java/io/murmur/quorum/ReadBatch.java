@@ -15,12 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads of cells that this node holds, for which one other owner is asked in one message whether it holds the same. Nearly always it does, and soon: then they are answered. Any
  * other read goes on as a {@link PendingRead}, just as if it had been one from the beginning. Sets of reads are bits by their place.
  */
 final class ReadBatch implements PeerCalls.Asker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReadBatch.class);
 
     final NodeId owner;
     private final Coordinator coordinator;
@@ -60,16 +64,18 @@ final class ReadBatch implements PeerCalls.Asker {
 
     void send() {
         ReplicaPlan placement = reads.getFirst().placement();
-        long patienceNanos = coordinator.plans.hedgeDelayNanos(placement, 1 << placement.placeOf(owner));
+        long hedgeNanos = coordinator.plans.hedgeDelayNanos(placement, 1 << placement.placeOf(owner));
+        long shortestNanos = Long.MAX_VALUE;
         long longestNanos = 0;
         for (MemoryReads.Read read : reads) {
             long allowedNanos = Math.min(read.deadlineNanos() - startedNanos, coordinator.readTimeoutNanos);
-            patienceNanos = Math.min(patienceNanos, allowedNanos);
+            shortestNanos = Math.min(shortestNanos, allowedNanos);
             longestNanos = Math.max(longestNanos, allowedNanos);
         }
         lastDeadlineNanos = startedNanos + longestNanos;
         id = coordinator.calls.open(this);
-        after(patienceNanos, this::hedge);
+        boolean isHedgedFirst = hedgeNanos <= shortestNanos;
+        after(Math.min(hedgeNanos, shortestNanos), () -> releaseAll(isHedgedFirst));
         long epoch = coordinator.environment.ring().current().epoch();
         coordinator.environment.network().send(owner, new CompareDigests(id, epoch, lastDeadlineNanos, asked));
     }
@@ -78,10 +84,10 @@ final class ReadBatch implements PeerCalls.Asker {
         timer = coordinator.environment.timers().after(Duration.ofNanos(Math.max(0, nanos)), task);
     }
 
-    /** The reads may ask other owners; what this one says is still handed to them. */
-    private void hedge() {
+    /** The owner is late, or the time of one read is over. What the owner says is still handed to the reads. */
+    private void releaseAll(boolean isLate) {
         after(lastDeadlineNanos - coordinator.now(), () -> coordinator.calls.close(id));
-        release(kept, true);
+        release(kept, isLate);
     }
 
     @Override
@@ -148,9 +154,14 @@ final class ReadBatch implements PeerCalls.Asker {
         });
     }
 
+    /** The reads are of many clients, and a mistake in answering one must not leave the others waiting for ever. */
     private static void each(long places, IntConsumer action) {
         for (long left = places; left != 0; left &= left - 1) {
-            action.accept(Long.numberOfTrailingZeros(left));
+            try {
+                action.accept(Long.numberOfTrailingZeros(left));
+            } catch (RuntimeException e) {
+                LOG.error("a read has failed unexpectedly", e);
+            }
         }
     }
 }

@@ -151,7 +151,8 @@ final class ReplicaPlans {
      * in turn instead, so that an owner that was slow is found again when it has recovered.
      */
     int[] nearest(ReplicaPlan placement) {
-        boolean probe = ++rankings % PROBE_EVERY == 0;
+        rankings++;
+        boolean probe = wasProbe();
         int[] places = new int[placement.size()];
         long[] distances = new long[places.length];
         for (int place = 0; place < places.length; place++) {
@@ -166,6 +167,11 @@ final class ReplicaPlans {
             places[at] = place;
         }
         return places;
+    }
+
+    /** Returns whether the last answer of {@link #nearest} was in turn, and not by distance. */
+    boolean wasProbe() {
+        return rankings % PROBE_EVERY == 0;
     }
 
     private long distance(ReplicaPlan placement, int place, boolean probe) {

@@ -160,6 +160,50 @@ class ReadBatchTest {
     }
 
     @Test
+    void aReadWhoseTimeIsOverHasNoOtherOneHedged() {
+        bench.call(new ClientRequest.Get(100, 1, bench.nanos(), KEY, Level.QUORUM));
+
+        CompareDigests asked = read(1);
+        bench.pass(Duration.ofMillis(1));
+        compared(asked, 0b11, 0);
+
+        assertThat(bench.replies).hasSize(2);
+        assertThat(bench.sentTo(THIRD, PeerRequest.class)).isEmpty();
+    }
+
+    @Test
+    void aCallerThatThrowsCostsTheOthersNothing() {
+        bench.shard.coordinate(new ClientRequest.Get(100, 1, bench.inFiveSeconds(), KEY, Level.QUORUM), reply -> {
+            throw new IllegalStateException("told so");
+        });
+
+        compared(read(1), 0b11, 0);
+
+        assertThat(bench.value()).isEqualTo("held");
+        assertThat(bench.shard.pendingCalls()).isZero();
+    }
+
+    @Test
+    void aWriteDoesNotOvertakeTheReadsBeforeIt() {
+        bench.get(Level.QUORUM);
+        bench.put("later", Level.QUORUM);
+
+        assertThat(bench.sentTo(SECOND, Object.class))
+                .hasExactlyElementsOfTypes(CompareDigests.class, PeerRequest.Write.class);
+    }
+
+    @Test
+    void aProbeOfAnotherOwnerIsOneRead() {
+        for (int turn = 0; turn < 300; turn++) {
+            compared(read(3), 0b111, 0);
+        }
+
+        assertThat(bench.sentTo(THIRD, CompareDigests.class))
+                .isNotEmpty()
+                .allSatisfy(probe -> assertThat(probe.reads()).hasSize(1));
+    }
+
+    @Test
     void anOwnerSaysWhichDigestsAreTheSameBeforeItAnswersTheOtherReads() {
         Key absent = Key.of("cache", "absent");
 

@@ -2,6 +2,7 @@ package io.murmur.transport;
 
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.wire.MessageCodec;
@@ -68,6 +69,9 @@ final class LongMessages {
     private static List<Key> keysOf(Message message) {
         if (message instanceof PeerRequest one) {
             return List.of(one.key());
+        }
+        if (message instanceof CompareDigests many) {
+            return many.reads().stream().map(CompareDigests.Read::key).toList();
         }
         if (message instanceof ClientRequest.Get get) {
             return List.of(get.key());

@@ -3,9 +3,11 @@ package io.murmur.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Digest;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerRequest;
@@ -140,6 +142,22 @@ class OutboxTest {
                         "GetAll " + key("both"),
                         "ReadDigest " + key("both"));
         assertThat(sharing.waitingBytes()).isZero();
+    }
+
+    @Test
+    void manyReadsInOneMessageWaitForALongWriteOfOneOfTheirKeys() {
+        Digest digest = new Digest(new Version(1, new NodeId(1, 2)), 0);
+        Message reads = new CompareDigests(
+                1, 1, Long.MAX_VALUE, List.of(new CompareDigests.Read(2, 1, key("long"), true, digest)));
+        LongMessages waiting = new LongMessages();
+        WireWriter frame = new WireWriter();
+        frame.writeLong(0);
+        frame.writeLong(0);
+
+        waiting.add(write("other", 1), frame);
+        assertThat(waiting.holdsBack(reads)).isFalse();
+        waiting.add(write("long", 1), frame);
+        assertThat(waiting.holdsBack(reads)).isTrue();
     }
 
     private static Key key(String text) {
