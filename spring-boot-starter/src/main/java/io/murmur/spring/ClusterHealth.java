@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** Health of an application, as far as its cluster goes. */
 record ClusterHealth(String status, Map<String, Object> details) {
 
+    private static final String AWAY = "is away";
+
     /** The read takes less than the second that Kubernetes gives a probe. */
     private static final CallOptions BRIEF = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(800));
 
@@ -26,21 +28,23 @@ record ClusterHealth(String status, Map<String, Object> details) {
                 ? "default"
                 : caches.getCacheNames().stream().sorted().findFirst().orElse("default");
         int nodes = client.connectedNodes();
-        boolean answers = nodes > 0 && answers(client, cache);
+        String cluster = nodes > 0 ? ask(client, cache) : AWAY;
         return new ClusterHealth(
-                answers || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
-                Map.of("cluster", answers ? "answers" : "is away", "connectedNodes", nodes));
+                !cluster.equals(AWAY) || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
+                Map.of("cluster", cluster, "connectedNodes", nodes));
     }
 
-    private static boolean answers(MurmurClient client, String cache) {
+    private static String ask(MurmurClient client, String cache) {
         try {
             client.cache(CacheNames.of(cache), Codec.string(), Codec.stored())
                     .blocking()
                     .get("murmur-health", BRIEF);
-            return true;
+            return "answers";
         } catch (MurmurException e) {
             // A cache that does not exist, or that this user may not read, tells nothing of the cluster.
-            return e instanceof MurmurException.BadRequest || e instanceof MurmurException.Forbidden;
+            return e instanceof MurmurException.BadRequest || e instanceof MurmurException.Forbidden
+                    ? "is connected"
+                    : AWAY;
         }
     }
 }

@@ -1,11 +1,13 @@
 package io.murmur.spring;
 
 import io.murmur.client.MurmurException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +20,8 @@ final class FailedEvictions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedEvictions.class);
 
-    private static final int PAUSE_MILLIS = 500;
+    /** A round ends after so many failures: each may take a timeout, while other caches wait for the thread. */
+    private static final int FAILURES_OF_A_ROUND = 2;
 
     /** Past so many keys the whole cache is cleared. */
     private static final int MAX_KEYS = 10_000;
@@ -30,20 +33,19 @@ final class FailedEvictions implements AutoCloseable {
     private final Consumer<Object> evict;
     private final Runnable clear;
     private final Consumer<MurmurException> refused;
-    private final ScheduledExecutorService retries;
+    private final Executor retries;
 
-    /** Each failure has a token of its own: a key that fails anew during its retry is not forgotten. */
-    private final Map<Object, Object> waiting = new ConcurrentHashMap<>();
+    /** How often each was tried again. Each failure has a count of its own: a key that fails anew during its retry is not forgotten. */
+    private final Map<Object, AtomicInteger> waiting = new ConcurrentHashMap<>();
 
     private boolean isScheduled;
 
-    /** @param refused is told of a failure that no retry would mend; the eviction is given up */
+    /**
+     * @param refused is told of a failure that no retry would mend; the eviction is given up
+     * @param retries runs a task after a pause
+     */
     FailedEvictions(
-            String cache,
-            Consumer<Object> evict,
-            Runnable clear,
-            Consumer<MurmurException> refused,
-            ScheduledExecutorService retries) {
+            String cache, Consumer<Object> evict, Runnable clear, Consumer<MurmurException> refused, Executor retries) {
         this.cache = cache;
         this.evict = evict;
         this.clear = clear;
@@ -59,13 +61,13 @@ final class FailedEvictions implements AutoCloseable {
         if (waiting.size() >= MAX_KEYS || waiting.containsKey(ALL)) {
             addAll();
         } else {
-            waiting.put(key, new Object());
+            waiting.put(key, new AtomicInteger());
             schedule();
         }
     }
 
     synchronized void addAll() {
-        if (waiting.put(ALL, new Object()) == null) {
+        if (waiting.put(ALL, new AtomicInteger()) == null) {
             LOG.warn("the cache '{}' is cleared when the cluster answers again", cache);
             waiting.keySet().removeIf(key -> !ALL.equals(key));
         }
@@ -74,12 +76,8 @@ final class FailedEvictions implements AutoCloseable {
 
     private synchronized void schedule() {
         if (!isScheduled && !waiting.isEmpty()) {
-            try {
-                retries.schedule(this::retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-                isScheduled = true;
-            } catch (RejectedExecutionException e) {
-                LOG.debug("the application stops", e);
-            }
+            isScheduled = true;
+            retries.execute(this::retry);
         }
     }
 
@@ -91,12 +89,21 @@ final class FailedEvictions implements AutoCloseable {
         }
     }
 
+    /** Begins with the keys that were tried least: some may have lost their owners, and others not. */
     private void evictWaiting() {
-        waiting.forEach((key, token) -> {
-            if (isSettled(key)) {
-                waiting.remove(key, token);
+        List<Map.Entry<Object, AtomicInteger>> round = new ArrayList<>(waiting.entrySet());
+        round.sort(Comparator.comparingInt(one -> one.getValue().get()));
+        int failures = 0;
+        for (Map.Entry<Object, AtomicInteger> one : round) {
+            if (isSettled(one.getKey())) {
+                waiting.remove(one.getKey(), one.getValue());
+            } else {
+                one.getValue().incrementAndGet();
+                if (++failures == FAILURES_OF_A_ROUND) {
+                    return;
+                }
             }
-        });
+        }
     }
 
     /** Evicts a key. Returns false when that has to be tried again. */
@@ -108,7 +115,8 @@ final class FailedEvictions implements AutoCloseable {
                 evict.accept(key);
             }
         } catch (MurmurException e) {
-            if (e.isTransient()) {
+            // Nodes that are back may not know the user yet.
+            if (e.isTransient() || e instanceof MurmurException.NotAuthenticated) {
                 return false;
             }
             refused.accept(e);

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,7 +40,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final MurmurClient client;
     private final LoadingOptions options;
     private final BlockingCache<Object, Object> atomic;
-    private final Executor executor;
+    private final SpringThreads threads;
     private final AtomicBoolean isMaking = new AtomicBoolean();
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
     private final LongAdder atomicPuts = new LongAdder();
@@ -57,14 +56,14 @@ final class SpringCache extends AbstractValueAdaptingCache {
         CacheSettings own = properties.of(name);
         this.name = name;
         this.client = client;
-        this.executor = threads.calls;
+        this.threads = threads;
         this.doesWithout = properties.getOnFailure() == OnFailure.MISS;
         this.options = options(own);
         Cache<Object, Object> stored = client.cache(CacheNames.of(name), SpringKeys.CODEC, Codec.serialized(classes()));
         this.atomic = stored.blocking();
         this.cache = stored.loading(options);
         this.near = own.nearBytes() > 0 ? cache.near(own.nearBytes(), own.nearStaleness()) : null;
-        this.failedEvictions = new FailedEvictions(name, this::delete, this::deleteAll, this::refused, threads.retries);
+        this.failedEvictions = new FailedEvictions(name, this::delete, this::deleteAll, this::refused, threads::retry);
     }
 
     private static ClassLoader classes() {
@@ -86,13 +85,16 @@ final class SpringCache extends AbstractValueAdaptingCache {
         return doesWithout ? chosen : chosen.withoutLoadsWhenAway();
     }
 
-    /** Makes the cache in the cluster, unless the cluster has it. Completes after one attempt, and never fails. */
+    /** Makes the cache in the cluster, unless the cluster has it. Completes after one attempt, and never fails; tries again while the cluster is away. */
     CompletableFuture<Void> make() {
         return client.createCacheIfAbsent(CacheNames.of(name), CacheOptions.DEFAULT)
                 .exceptionally(failure -> {
                     warn(
                             "the cluster has not made the cache '{}': {}",
                             failure.getCause() == null ? failure : failure.getCause());
+                    if (failure.getCause() instanceof MurmurException named && named.isTransient()) {
+                        threads.retry(this::make);
+                    }
                     return null;
                 });
     }
@@ -210,7 +212,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
         Object held = nearHit(key);
         return held != null
                 ? CompletableFuture.completedFuture(toValueWrapper(held))
-                : CompletableFuture.supplyAsync(() -> get(key), executor);
+                : CompletableFuture.supplyAsync(() -> get(key), threads.calls);
     }
 
     @Override
@@ -230,7 +232,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
                                 : new CompletionException(e.getCause());
                     }
                 },
-                executor);
+                threads.calls);
     }
 
     /** Returns what the near cache holds, and counts the hit; null when the cluster has to be asked. Never waits. */

@@ -61,15 +61,16 @@ final class SpringKeys {
         }
     }
 
-    /** Returns one form for all equal lists, sets and maps, whatever their classes. Other objects stay as they are. */
+    /** Returns one form for all equal lists, sets and maps of the JDK. Other objects stay as they are: they may be more than their members. */
     private static @Nullable Object canonical(@Nullable Object part) {
-        if (part instanceof List<?> list) {
+        boolean isOfJdk = part != null && part.getClass().getName().startsWith("java.util.");
+        if (isOfJdk && part instanceof List<?> list) {
             return list.stream().map(SpringKeys::canonical).collect(Collectors.toCollection(ArrayList::new));
         }
-        if (part instanceof Set<?> set) {
+        if (isOfJdk && part instanceof Set<?> set) {
             return unordered(false, set.stream().map(Collections::singletonList));
         }
-        if (part instanceof Map<?, ?> map) {
+        if (isOfJdk && part instanceof Map<?, ?> map) {
             return unordered(
                     true, map.entrySet().stream().map(entry -> Arrays.asList(entry.getKey(), entry.getValue())));
         }

@@ -1,21 +1,37 @@
 package io.murmur.spring;
 
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Threads of a cache manager. Each starts when it is first needed. */
 final class SpringThreads implements AutoCloseable {
 
-    /** Runs the calls that return a future. It has no bound: a cached method may wait for another one, and a full pool would deadlock. */
-    final ExecutorService calls = Executors.newCachedThreadPool(named("murmur-spring"));
+    private static final int PAUSE_MILLIS = 500;
 
-    /** Retries failed evictions. */
-    final ScheduledThreadPoolExecutor retries = new ScheduledThreadPoolExecutor(1, named("murmur-evictions"));
+    /** Runs the calls that return a future; once it is closed, their callers do. It has no bound: a cached method may wait for another one, and a full pool would deadlock. */
+    final ExecutorService calls = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            named("murmur-spring"),
+            (call, closed) -> call.run());
+
+    private final ScheduledThreadPoolExecutor retries =
+            new ScheduledThreadPoolExecutor(1, named("murmur-retries"), new ThreadPoolExecutor.DiscardPolicy());
 
     SpringThreads() {
         retries.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** Runs a task in a moment, unless this is closed by then. */
+    void retry(Runnable task) {
+        retries.schedule(task, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static ThreadFactory named(String name) {
@@ -26,7 +42,7 @@ final class SpringThreads implements AutoCloseable {
         };
     }
 
-    /** Lets the calls end that are under way, and takes no more. */
+    /** Lets the calls end that are under way, and tries nothing again. */
     @Override
     public void close() {
         calls.shutdown();

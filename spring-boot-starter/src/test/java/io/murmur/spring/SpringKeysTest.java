@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,26 @@ class SpringKeysTest {
                         new SimpleKey(1, 2)))
                 .extracting(SpringKeysTest::bytes)
                 .doesNotHaveDuplicates();
+    }
+
+    private static final class Query extends HashMap<String, String> {
+        private static final long serialVersionUID = 1;
+
+        final String tenant;
+
+        Query(String tenant) {
+            this.tenant = tenant;
+        }
+
+        @Override
+        public String toString() {
+            return tenant + super.toString();
+        }
+    }
+
+    @Test
+    void aMapOfTheApplicationsOwnIsMoreThanItsEntries() {
+        assertThat(bytes(new Query("a"))).isNotEqualTo(bytes(new Query("b")));
     }
 
     private enum Size {
