@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line where security is on, and a node's start. */
-@Timeout(60)
+@Timeout(180)
 class SecurityCommandsTest {
 
     @TempDir
@@ -70,7 +70,10 @@ class SecurityCommandsTest {
                 "--node",
                 "127.0.0.1:" + cluster.port("a"),
                 "--tls-trust",
-                files.file("ca.pem").toString()
+                files.file("ca.pem").toString(),
+                // The password has its full cost here, and tests run without the optimizing compiler.
+                "--timeout",
+                "60000"
             };
 
             assertThat(murmur(with(
@@ -83,9 +86,8 @@ class SecurityCommandsTest {
                             .exitCode())
                     .isZero();
             String password = folder.resolve("password").toString();
-            assertThat(murmur(with(where, "get", "key", "--user", "alice", "--password-file", password))
-                            .out())
-                    .isEqualTo("value\n");
+            assertThat(murmur(with(where, "get", "key", "--user", "alice", "--password-file", password)))
+                    .isEqualTo(new Ended(0, "value\n", ""));
             Ended forbidden =
                     murmur(with(where, "put", "key", "other", "--user", "alice", "--password-file", password));
             assertThat(forbidden.exitCode()).isEqualTo(1);

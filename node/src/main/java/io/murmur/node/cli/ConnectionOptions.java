@@ -1,5 +1,6 @@
 package io.murmur.node.cli;
 
+import com.google.common.collect.Comparators;
 import io.murmur.client.MurmurClient;
 import io.murmur.kernel.message.Credentials;
 import io.murmur.node.security.LoginOptions;
@@ -16,6 +17,9 @@ final class ConnectionOptions {
 
     /** To find a node takes longer than a call. */
     private static final Duration MIN_START = Duration.ofSeconds(3);
+
+    /** A node checks passwords slowly by design, one at a time: that takes seconds when it is busy or has just started. */
+    private static final Duration MIN_START_WITH_PASSWORD = Duration.ofSeconds(10);
 
     @Option(
             names = "--node",
@@ -36,17 +40,17 @@ final class ConnectionOptions {
 
     /** @param patience how long a call may take */
     MurmurClient client(Duration patience) throws IOException {
-        MurmurClient.Builder builder = MurmurClient.builder()
-                .clientName("murmur-cli")
-                .startTimeout(patience.compareTo(MIN_START) < 0 ? MIN_START : patience);
+        Credentials.Password user = login.login();
+        Duration least = user == null ? MIN_START : MIN_START_WITH_PASSWORD;
+        MurmurClient.Builder builder =
+                MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(least, patience));
         nodes.forEach(builder::seed);
-        logIn(builder);
+        logIn(builder, user);
         return builder.build();
     }
 
-    private void logIn(MurmurClient.Builder builder) throws IOException {
+    private void logIn(MurmurClient.Builder builder, Credentials.@Nullable Password user) throws IOException {
         Path trust = login.trust();
-        Credentials.Password user = login.login();
         String token = tokenFile == null ? System.getenv("MURMUR_TOKEN") : LoginOptions.firstLine(tokenFile);
         if (trust != null) {
             builder.tls(trust);

@@ -89,7 +89,7 @@ public final class Authenticator implements AutoCloseable {
     private final SecretKeySpec fingerprintKey;
 
     /** What the password of a user who does not exist is compared with, so that it takes as long. */
-    private final SecretHash.OfPassword nobodys = SecretHash.OfPassword.make("");
+    private final SecretHash.OfPassword nobodys = SecretHash.OfPassword.unmatchable();
 
     /** By fingerprint. Guarded by this object, as are the others. */
     private final Map<String, Checked> right = bounded(MAX_REMEMBERED);

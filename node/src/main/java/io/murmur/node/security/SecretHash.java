@@ -42,6 +42,11 @@ public sealed interface SecretHash {
             return make(password, ITERATIONS);
         }
 
+        /** Returns one that no password is known to match, and that takes as long to check as any other. Quick to make. */
+        static OfPassword unmatchable() {
+            return new OfPassword(ITERATIONS, new byte[SALT_BYTES], new byte[HASH_BYTES]);
+        }
+
         /** Hashes a password as slowly as is asked for. */
         public static OfPassword make(String password, int iterations) {
             byte[] salt = new byte[SALT_BYTES];
