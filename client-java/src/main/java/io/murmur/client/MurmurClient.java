@@ -208,6 +208,7 @@ public final class MurmurClient implements AutoCloseable {
         private boolean waitsForNodes = true;
         private int maxInFlight = 8192;
         private Duration leastPatience = Duration.ofMillis(50);
+        private Clock clock = new SystemClock();
         private String clientName = "java";
         private @Nullable String zone;
         private @Nullable Credentials credentials;
@@ -260,6 +261,12 @@ public final class MurmurClient implements AutoCloseable {
          */
         Builder leastPatience(Duration patience) {
             leastPatience = patience;
+            return this;
+        }
+
+        /** What timeouts and pauses of calls are measured by. For tests. */
+        Builder clock(Clock other) {
+            clock = other;
             return this;
         }
 
@@ -372,7 +379,6 @@ public final class MurmurClient implements AutoCloseable {
                     .channel(Transport.channel())
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis());
-            Clock clock = new SystemClock();
             SslContext context = tls;
             TlsDialling dialling =
                     context == null ? null : (channel, host, port) -> context.newHandler(channel.alloc(), host, port);

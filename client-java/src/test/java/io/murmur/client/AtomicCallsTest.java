@@ -216,7 +216,7 @@ class AtomicCallsTest {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Change.class, FakeNode.silence()));
 
         MurmurException failure =
-                failureOf(() -> cache.increment("k", 1, CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300))));
+                failureOf(() -> cache.increment("k", 1, CallOptions.DEFAULT.withTimeout(FakeCluster.SHORT_TIMEOUT)));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);

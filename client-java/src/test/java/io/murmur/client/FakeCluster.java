@@ -16,6 +16,9 @@ final class FakeCluster implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
+    /** For timeouts that a test waits out, and within which something has to happen: longer than a busy machine stands still. */
+    static final Duration SHORT_TIMEOUT = Duration.ofMillis(2500);
+
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<MurmurClient> clients = new ArrayList<>();
 

@@ -66,11 +66,11 @@ class LifecycleTest {
     void aSeedThatIsDownIsNamed() {
         node.close();
 
-        MurmurException failure = failureToBuild(Duration.ofMillis(300));
+        MurmurException failure = failureToBuild(FakeCluster.SHORT_TIMEOUT);
 
         assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
         assertThat(failure)
-                .hasMessageContaining("no node answered within 300 ms")
+                .hasMessageContaining("no node answered within %d ms", FakeCluster.SHORT_TIMEOUT.toMillis())
                 .hasMessageContaining(node.address())
                 .hasMessageContaining("refused");
     }
@@ -79,7 +79,7 @@ class LifecycleTest {
     void aSeedThatRejectsIsQuoted() {
         node.greetWith(new Handshake.Rejected("protocol version 1 is too old"));
 
-        assertThat(failureToBuild(Duration.ofMillis(300)))
+        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT))
                 .hasMessageContaining(node.address() + ": protocol version 1 is too old");
     }
 
@@ -95,7 +95,7 @@ class LifecycleTest {
         assertThatThrownBy(() -> MurmurClient.builder()
                         .seed(node.address())
                         .seed("127.0.0.1:" + nobody)
-                        .startTimeout(Duration.ofMillis(500))
+                        .startTimeout(FakeCluster.SHORT_TIMEOUT)
                         .build())
                 .isInstanceOf(MurmurException.ConnectionLost.class)
                 .hasMessageContaining("who are you");
@@ -105,7 +105,7 @@ class LifecycleTest {
     void aSeedOfAnotherProtocolVersionIsNotSpokenTo() {
         node.greetWith(new Handshake.Welcome(MessageCodec.PROTOCOL + 1, "test", node.id(), "n1", 1, null));
 
-        assertThat(failureToBuild(Duration.ofMillis(300)))
+        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT))
                 .hasMessageContaining(
                         "it speaks protocol version %d, not %d", MessageCodec.PROTOCOL + 1, MessageCodec.PROTOCOL);
         assertThat(node.received(ClientRequest.GetRing.class)).isEmpty();
@@ -115,14 +115,14 @@ class LifecycleTest {
     void aSeedThatGreetsLikeAClientIsNoNode() {
         node.greetWith(new Handshake.Hello(1, "", null, "echo"));
 
-        assertThat(failureToBuild(Duration.ofMillis(300))).hasMessageContaining("not a node's port");
+        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT)).hasMessageContaining("not a node's port");
     }
 
     @Test
     void aSeedThatSaysNothingIsGivenUpAndTriedAgain() {
         node.greetNobody();
 
-        assertThat(failureToBuild(Duration.ofMillis(3500)))
+        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT.plusSeconds(2)))
                 .hasMessageContaining("it did not answer the greeting within 2000 ms");
         assertThat(node.accepted()).isGreaterThanOrEqualTo(2);
     }

@@ -189,7 +189,8 @@ class LoadingCacheTest {
                     FakeCluster.await(() -> renewals() > 3);
                     return load(key);
                 },
-                LONG.withLease(Duration.ofMillis(1500)));
+                // It is renewed every 1.2 s, so a renewal may be 2.4 s late.
+                LONG.withLease(Duration.ofMillis(3600)));
         CompletableFuture<Optional<String>> first = meanwhile(() -> brief.get("k"));
         FakeCluster.await(() -> leases() == 1);
 

@@ -34,9 +34,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class OutcomesTest {
 
-    /** For calls that fail, and are sent again until their time is over. */
-    private static final CallOptions BRIEFLY = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(150));
+    /** For calls that nobody answers. */
+    private static final CallOptions BRIEFLY = CallOptions.DEFAULT.withTimeout(FakeCluster.SHORT_TIMEOUT);
 
+    private final StandingClock clock = new StandingClock();
     private final FakeCluster cluster = FakeCluster.of(2);
     private final FakeNode owner = cluster.node(1);
     private final FakeNode other = cluster.node(2);
@@ -120,10 +121,9 @@ class OutcomesTest {
 
     @Test
     void aWriteWhoseConnectionsAllBreakIsUnknown() {
-        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.reset()));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, clock.forThreeAttempts(FakeNode.reset())));
 
-        MurmurException failure =
-                failureOf(() -> cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300))));
+        MurmurException failure = failureOf(() -> clock.texts(cluster).put("k", "v"));
 
         assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
@@ -187,9 +187,12 @@ class OutcomesTest {
 
     @Test
     void aNodeThatDidNotAnswerIsAvoidedForAWhile() {
-        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient()).blocking();
-        owner.when(ClientRequest.Get.class, FakeNode.silence());
-        hasty.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(600)));
+        BlockingCache<String, String> hasty = FakeCluster.texts(
+                        cluster.client(builder -> FakeCluster.hasty(builder).clock(clock)))
+                .blocking();
+        // Time passes only while the owner says nothing.
+        owner.when(ClientRequest.Get.class, (request, peer) -> clock.advance(Duration.ofMillis(200)));
+        hasty.get("k");
         owner.forgetReceived();
 
         hasty.get("k");
@@ -226,20 +229,19 @@ class OutcomesTest {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
         long start = System.nanoTime();
 
-        MurmurException failure =
-                failureOf(() -> cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300))));
+        MurmurException failure = failureOf(() -> cache.put("k", "v", BRIEFLY));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isBetween(300L, 5000L);
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isBetween(FakeCluster.SHORT_TIMEOUT, FakeCluster.SHORT_TIMEOUT.plusMillis(4700));
     }
 
     @Test
     void aReadThatNobodyAnswersTimesOutWithoutEffect() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Get.class, FakeNode.silence()));
 
-        MurmurException failure =
-                failureOf(() -> cache.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300))));
+        MurmurException failure = failureOf(() -> cache.get("k", BRIEFLY));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.NONE);
@@ -248,11 +250,12 @@ class OutcomesTest {
     @Test
     void anAnswerThatComesTooLateIsIgnored() {
         BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient()).blocking();
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
         owner.when(ClientRequest.Put.class, 1, owner.hold());
-        other.when(ClientRequest.Put.class, FakeNode.silence());
-        MurmurException failure =
-                failureOf(() -> hasty.put("k", "late", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(100))));
+        other.when(ClientRequest.Get.class, FakeNode.silence());
+        MurmurException failure = failureOf(() -> hasty.put("k", "late", BRIEFLY));
         FakeCluster.await(() -> owner.held() == 1);
+        owner.behave();
         owner.serveHeld();
         FakeCluster.await(() -> owner.cells().containsKey(Key.of("texts", "k")));
 
@@ -265,8 +268,9 @@ class OutcomesTest {
 
     @Test
     void theDeadlineTravelsWithTheCallAndLeavesTimeForTheAnswer() {
-        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
-        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
+        BlockingCache<String, String> texts = clock.texts(cluster);
+        texts.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
+        texts.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
 
         assertThat(owner.received(ClientRequest.Put.class))
                 .extracting(put -> TimeUnit.NANOSECONDS.toMillis(put.deadlineNanos()))
@@ -298,9 +302,10 @@ class OutcomesTest {
     @MethodSource("failures")
     void aFailureThatAllNodesGiveHasItsNameItsMessageAndItsEffect(
             Failure failure, Class<? extends MurmurException> named) {
-        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, node.failure(failure)));
+        cluster.nodes()
+                .forEach(node -> node.when(ClientRequest.Put.class, clock.forThreeAttempts(node.failure(failure))));
 
-        MurmurException seen = failureOf(() -> cache.put("k", "v", BRIEFLY));
+        MurmurException seen = failureOf(() -> clock.texts(cluster).put("k", "v"));
 
         assertThat(seen).isInstanceOf(named).hasMessage(failure.message());
         assertThat(seen.effect().name()).isEqualTo(failure.effect().name());
@@ -310,9 +315,10 @@ class OutcomesTest {
     void aNodesTimeoutSaysHowManyOwnersAnswered() {
         cluster.nodes()
                 .forEach(node -> node.when(
-                        ClientRequest.Put.class, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))));
+                        ClientRequest.Put.class,
+                        clock.forThreeAttempts(node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)))));
 
-        assertThat(failureOf(() -> cache.put("k", "v", BRIEFLY)))
+        assertThat(failureOf(() -> clock.texts(cluster).put("k", "v")))
                 .isInstanceOfSatisfying(MurmurException.Timeout.class, timeout -> {
                     assertThat(timeout.acknowledged()).isEqualTo(1);
                     assertThat(timeout.required()).isEqualTo(2);
@@ -357,13 +363,12 @@ class OutcomesTest {
 
     @Test
     void ofSeveralPutsALaterRefusalDoesNotTakeBackThatAnEarlierAttemptMayHaveHappened() {
-        owner.when(ClientRequest.PutAll.class, FakeNode.reset());
-        other.when(
-                ClientRequest.PutAll.class,
-                (request, peer) -> peer.reply(new ClientReply.Many(
-                        request.id(), 1, List.of(new ClientReply.Failed(new Failure.Unavailable(1, 2))))));
+        FakeNode.Reaction refusal = (request, peer) -> peer.reply(
+                new ClientReply.Many(request.id(), 1, List.of(new ClientReply.Failed(new Failure.Unavailable(1, 2)))));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, clock.forThreeAttempts(refusal)));
+        owner.when(ClientRequest.PutAll.class, 1, clock.forThreeAttempts(FakeNode.reset()));
 
-        Batch<String, Receipt> put = cache.putAll(Map.of("k", "v"), BRIEFLY);
+        Batch<String, Receipt> put = clock.texts(cluster).putAll(Map.of("k", "v"));
 
         assertThat(put.failed())
                 .hasEntrySatisfying("k", failure -> assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN));
@@ -437,10 +442,12 @@ class OutcomesTest {
     @Test
     void aRefusalWhoseBackoffEndsAfterTheDeadlineIsToldAtOnce() {
         cluster.nodes()
-                .forEach(node -> node.when(ClientRequest.Get.class, node.failure(new Failure.Overloaded("the shard"))));
+                .forEach(node -> node.when(
+                        ClientRequest.Get.class,
+                        clock.forThreeAttempts(node.failure(new Failure.Overloaded("the shard")))));
 
-        MurmurException failure =
-                failureOf(() -> cache.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(100))));
+        // The clock never reaches the deadline.
+        MurmurException failure = failureOf(() -> clock.texts(cluster).get("k"));
 
         assertThat(failure).isInstanceOf(MurmurException.Overloaded.class);
     }

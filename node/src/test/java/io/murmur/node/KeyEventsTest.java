@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -214,9 +215,16 @@ class KeyEventsTest {
         for (int number = 0; number < 20; number += 2) {
             expected.add("expired key-" + number);
         }
-        // All owners have looked by then, since this expires last.
+        // They come by way of different shards, so the last key could overtake them.
+        List<String> heard = new ArrayList<>();
+        while (heard.size() < expected.size()) {
+            String[] message = next();
+            heard.add(message[5].replace(CHANNEL, "") + " " + message[7]);
+        }
+        // Whatever is told twice has time to come before this expires.
         writer.say("SET last x PX 400");
-        assertThat(heardUntil("last")).containsExactlyInAnyOrderElementsOf(expected);
+        heard.addAll(heardUntil("last"));
+        assertThat(heard).containsExactlyInAnyOrderElementsOf(expected);
     }
 
     @Test
@@ -320,11 +328,14 @@ class KeyEventsTest {
                 .create("orders", List.of("events=KEAo", "ttl=1h"))
                 .get();
         writer.say("MURMUR CACHE orders");
+        Instant start = Instant.now();
         writer.say("SET one 1");
         writer.say("MSET two 2 three 3");
 
         for (String key : List.of("one", "two", "three")) {
-            assertThat(writer.say("TTL " + key)).isEqualTo("3600");
+            long left = Long.parseLong(writer.say("TTL " + key));
+            assertThat(left)
+                    .isBetween(3599 - Duration.between(start, Instant.now()).toSeconds(), 3600L);
         }
     }
 

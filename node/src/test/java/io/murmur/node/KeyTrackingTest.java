@@ -104,7 +104,7 @@ class KeyTrackingTest {
 
     @Test
     void whatHasExpiredIsToldOf() throws Exception {
-        writer.say("SET key 1 PX 300");
+        writer.say("SET key 1 PX 3000");
         reader.say("CLIENT TRACKING ON");
         assertThat(reader.say("GET key")).isEqualTo("\"1\"");
 
@@ -152,7 +152,7 @@ class KeyTrackingTest {
 
     @Test
     void whatATransactionHasReadIsToldOfWhenItHasExpired() throws Exception {
-        writer.say("SET key 1 PX 500");
+        writer.say("SET key 1 PX 3000");
         reader.say("CLIENT TRACKING ON");
         reader.say("MULTI");
         reader.say("GET key");

@@ -220,10 +220,12 @@ class RequestPagesTest {
                     .hasSize(1);
 
             StringWriter err = new StringWriter();
-            assertThat(type(err, cluster, "get", "key", "--trace")).isZero();
+            assertThat(type(err, cluster, "get", "key", "--timeout", "20000", "--trace"))
+                    .isZero();
             assertThat(err.toString())
                     .containsPattern("get at \\w+ by way of [abc], .*: done with \\d owners? after \\d+\\.\\d{3} ms");
-            assertThat(type(new StringWriter(), cluster, "delete", "key")).isZero();
+            assertThat(type(new StringWriter(), cluster, "delete", "key", "--timeout", "20000"))
+                    .isZero();
         }
     }
 

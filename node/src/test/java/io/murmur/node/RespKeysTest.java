@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -90,10 +92,12 @@ class RespKeysTest {
 
     @Test
     void whatOneNodeIsToldTheOthersKnow() throws Exception {
+        Instant start = Instant.now();
         assertThat(say(0, "SET a 1 NX EX 100")).isEqualTo("OK");
         assertThat(say(1, "SET a 2 NX")).isEqualTo("nil");
         assertThat(say(2, "INCRBY a 41")).isEqualTo("42");
-        assertThat(say(0, "TTL a")).isIn("99", "100");
+        long left = Long.parseLong(say(0, "TTL a"));
+        assertThat(left).isBetween(99 - Duration.between(start, Instant.now()).toSeconds(), 100L);
         assertThat(say(1, "APPEND a !")).isEqualTo("3");
         assertThat(say(2, "GETRANGE a 0 -1")).isEqualTo("\"42!\"");
         assertThat(say(0, "INCR a")).isEqualTo("(error) ERR value is not an integer or out of range");

@@ -93,9 +93,16 @@ abstract class ClientContract {
     void whatHasALifeIsGoneAfterIt() {
         try (Client client = connect()) {
             String key = prefix + "mortal";
-            client.set(key, "v", Duration.ofMillis(700));
+            client.set(key, "v", Duration.ofSeconds(100));
             assertThat(client.get(key)).isEqualTo("v");
-            assertThat(client.millisLeft(key)).isBetween(1L, 700L);
+            assertThat(client.millisLeft(key)).isBetween(90_000L, 100_000L);
+            long start = System.nanoTime();
+            client.set(key, "v", Duration.ofMillis(700));
+            long left = client.millisLeft(key);
+            // On a busy machine it may be gone already (-2), but it is never without an end (-1).
+            assertThat(left)
+                    .isBetween(600 - Duration.ofNanos(System.nanoTime() - start).toMillis(), 700L)
+                    .isNotEqualTo(-1L);
             Await.until("it has expired", PATIENCE, () -> client.get(key) == null);
             assertThat(client.millisLeft(key)).isEqualTo(-2);
             client.set(key, "w");
