@@ -73,6 +73,11 @@ class BackupTest {
         return type(all);
     }
 
+    /** Makes a backup that leaves out no node for being slow; returns the exit code. */
+    private int createBackup(Node asked) {
+        return type(asked, "backup", "create", backups(), "--grace", "20000");
+    }
+
     /** Starts a, b and c. A backup finds the HTTP ports of the others by what a has heard of them. */
     private TestCluster threeNodes() throws Exception {
         TestCluster cluster = TestCluster.started(folder.resolve("first"), "a", "b", "c");
@@ -129,9 +134,7 @@ class BackupTest {
                 Await.until("more writes", () -> acknowledged.get() > written);
             }
             before = acknowledged.get();
-            assertThat(type(cluster.node("a"), "backup", "create", backups()))
-                    .as(err.toString())
-                    .isZero();
+            assertThat(createBackup(cluster.node("a"))).as(err.toString()).isZero();
             isOver.set(true);
             writer.join();
             assertThat(acknowledged.get()).isGreaterThan(before);
@@ -159,8 +162,11 @@ class BackupTest {
             long left = Long.parseLong(redis.say("STTL set MEMBERS 1 x").replaceAll("[\\[\\]]", ""));
             assertThat(left)
                     .isBetween(998 - Duration.between(start, Instant.now()).toSeconds(), 1000L);
+            Instant setAt = Instant.now();
             redis.say("SET new 1");
-            assertThat(redis.say("TTL new")).isEqualTo("3600");
+            long leftOfNew = Long.parseLong(redis.say("TTL new"));
+            assertThat(leftOfNew)
+                    .isBetween(3599 - Duration.between(setAt, Instant.now()).toSeconds(), 3600L);
             // The group may have been told of keys after the backup, which are gone now.
             try (ChangeFeed<String, String> feed = audit(client)) {
                 assertThat(feed.next(Duration.ofMinutes(1))).first().isInstanceOf(EntryChange.StartedOver.class);
@@ -183,7 +189,7 @@ class BackupTest {
         try (TestCluster cluster = threeNodes();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             transfer(redis);
-            FutureTask<Integer> backup = new FutureTask<>(() -> type(cluster.node("a"), "backup", "create", backups()));
+            FutureTask<Integer> backup = new FutureTask<>(() -> createBackup(cluster.node("a")));
             Thread.ofPlatform().start(backup);
             while (!backup.isDone()) {
                 transfer(redis);
@@ -244,9 +250,7 @@ class BackupTest {
 
             assertThat(post(node, snapshot + "/resume").statusCode()).isEqualTo(200);
             post(node, snapshot + "/end");
-            assertThat(type(node, "backup", "create", backups()))
-                    .as(err.toString())
-                    .isZero();
+            assertThat(createBackup(node)).as(err.toString()).isZero();
         }
     }
 
@@ -258,12 +262,10 @@ class BackupTest {
     void aMinorityOfTheOwnersMayBeAway() throws Exception {
         try (TestCluster cluster = threeNodes()) {
             cluster.stop("c");
-            assertThat(type(cluster.node("a"), "backup", "create", backups()))
-                    .as(err.toString())
-                    .isZero();
+            assertThat(createBackup(cluster.node("a"))).as(err.toString()).isZero();
             assertThat(out.toString()).contains("without c: ").contains("2 nodes");
             cluster.stop("b");
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isEqualTo(1);
+            assertThat(createBackup(cluster.node("a"))).isEqualTo(1);
             assertThat(err.toString()).contains("no backup was made: of some keys of cache 'default' too many owners");
         }
     }
@@ -273,9 +275,9 @@ class BackupTest {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 MurmurClient client = cluster.client()) {
             TestCluster.strings(client).put("key", "value");
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(createBackup(cluster.node("a"))).isZero();
             Path damaged = onlyTable();
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(createBackup(cluster.node("a"))).isZero();
             assertThat(out.toString()).contains("of which 0 B were fetched");
             assertThat(type("backup", "verify", backups())).isZero();
 
@@ -312,11 +314,11 @@ class BackupTest {
             redis.say("SET other 1");
             redis.say("MURMUR CACHE orders");
             redis.say("MSET kept 1 changed 1");
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(createBackup(cluster.node("a"))).isZero();
             Path first = onlyTable();
             FileTime fetched = Files.getLastModifiedTime(first);
             redis.say("SET changed 2");
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(createBackup(cluster.node("a"))).isZero();
             assertThat(out.toString()).doesNotContain("of which 0 B were fetched");
             assertThat(Files.getLastModifiedTime(first)).isEqualTo(fetched);
         }
@@ -335,7 +337,7 @@ class BackupTest {
     @Test
     void aDamagedListOfABackupIsNamedAndAUrlIsNoFolder() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a")) {
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(createBackup(cluster.node("a"))).isZero();
             assertThat(type(cluster.node("a"), "backup", "create", "s3://bucket/shop"))
                     .isEqualTo(1);
             assertThat(err.toString()).contains("not at a URL");
@@ -426,7 +428,7 @@ class BackupTest {
             redis.say("MSET kept 1 changed 1 deleted 1");
             script = redis.ask("SCRIPT", "LOAD", "return 7").replace("\"", "");
             follow(cluster.node("a"));
-            assertThat(type(cluster.node("a"), "backup", "create", backups())).isZero();
+            assertThat(createBackup(cluster.node("a"))).isZero();
             redis.say("SET changed 2 EX 1000");
             redis.say("DEL deleted");
             redis.say("HSET hash a 1");

@@ -22,6 +22,8 @@ import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Command that makes a backup. */
@@ -48,11 +50,23 @@ final class BackupCreateCommand implements Callable<Integer> {
     @Mixin
     private NodeHttp node = new NodeHttp();
 
+    @Option(
+            names = "--grace",
+            paramLabel = "MILLIS",
+            defaultValue = "2000",
+            description =
+                    "a node that answers so many milliseconds later than the others is left out, if the backup can do"
+                            + " without it. With 2500 or more a node that hangs may make the backup fail (default: ${DEFAULT-VALUE})")
+    private long graceMillis;
+
     private long keptNanos = System.nanoTime();
     private long fetchedBytes;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (graceMillis < 1) {
+            throw new ParameterException(spec.commandLine(), "--grace is at least 1 ms, not " + graceMillis);
+        }
         PrintWriter out = spec.commandLine().getOut();
         BackupFolder backups = folder.open();
         Instant moment = Instant.now();
@@ -62,8 +76,10 @@ final class BackupCreateCommand implements Callable<Integer> {
         // Before the snapshots: nodes that become owners later may not have had the data when they made theirs.
         BackupOwners owners = BackupOwners.ofRing(node.ring());
         Function<Set<String>, Optional<String>> lacking = away -> cacheThatLacksOwners(owners, caches, cluster, away);
-        try (ClusterSnapshots made =
-                new ClusterSnapshots(node, away -> lacking.apply(away).isEmpty())) {
+        try (ClusterSnapshots made = new ClusterSnapshots(
+                node,
+                Duration.ofMillis(graceMillis),
+                away -> lacking.apply(away).isEmpty())) {
             Queue<Snapshot> unfetched = new ArrayDeque<>(made.make(cluster));
             Duration spread = Duration.between(moment, Instant.now());
             List<SavedFile> files = new ArrayList<>();

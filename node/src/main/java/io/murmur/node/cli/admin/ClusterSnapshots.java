@@ -27,10 +27,8 @@ import java.util.function.Predicate;
  */
 final class ClusterSnapshots implements AutoCloseable {
 
-    /** Time for the last nodes to answer a step, once enough others have. Twice this time has to fit into a pause, which nodes end after 5 s. */
-    private static final Duration GRACE = Duration.ofSeconds(2);
-
     private final NodeHttp node;
+    private final Duration grace;
     private final Predicate<Set<String>> canDoWithout;
     private final Map<String, String> missing = new TreeMap<>();
     private List<Snapshot> begun = List.of();
@@ -53,9 +51,13 @@ final class ClusterSnapshots implements AutoCloseable {
         Snapshot take(T of) throws IOException, InterruptedException;
     }
 
-    /** @param canDoWithout whether a backup is whole without the nodes of these names */
-    ClusterSnapshots(NodeHttp node, Predicate<Set<String>> canDoWithout) {
+    /**
+     * @param grace time for the last nodes to answer a step, once enough others have. To do without a node that hangs, twice this time has to fit into a pause, which nodes end after 5 s
+     * @param canDoWithout whether a backup is whole without the nodes of these names
+     */
+    ClusterSnapshots(NodeHttp node, Duration grace, Predicate<Set<String>> canDoWithout) {
         this.node = node;
+        this.grace = grace;
         this.canDoWithout = canDoWithout;
     }
 
@@ -112,7 +114,7 @@ final class ClusterSnapshots implements AutoCloseable {
     /**
      * Takes a step at all nodes at once, and returns the snapshots of those that did not fail.
      *
-     * @param mayLeaveOut given the names of the nodes that are missing or have not answered yet: whether to wait no longer than {@link #GRACE} for them
+     * @param mayLeaveOut given the names of the nodes that are missing or have not answered yet: whether to wait no longer than {@link #grace} for them
      */
     private <T> List<Snapshot> atOnce(
             List<T> all, Function<T, ClusterPage.Line> memberOf, Predicate<Set<String>> mayLeaveOut, Step<T> step)
@@ -123,7 +125,7 @@ final class ClusterSnapshots implements AutoCloseable {
         try {
             CompletionService<Snapshot> answers = new ExecutorCompletionService<>(threads);
             all.forEach(one -> waiting.put(answers.submit(() -> step.take(one)), memberOf.apply(one)));
-            long graceEndNanos = System.nanoTime() + GRACE.toNanos();
+            long graceEndNanos = System.nanoTime() + grace.toNanos();
             while (!waiting.isEmpty()) {
                 Set<String> absent = new HashSet<>(missing.keySet());
                 waiting.values().forEach(member -> absent.add(member.name()));
@@ -132,10 +134,10 @@ final class ClusterSnapshots implements AutoCloseable {
                     answer = answers.poll(graceEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 } else {
                     answer = answers.take();
-                    graceEndNanos = System.nanoTime() + GRACE.toNanos();
+                    graceEndNanos = System.nanoTime() + grace.toNanos();
                 }
                 if (answer == null) {
-                    String why = "it did not answer within " + GRACE.toSeconds() + " s of the others";
+                    String why = "it did not answer within " + grace.toMillis() + " ms of the others";
                     waiting.values().forEach(member -> missing.putIfAbsent(member.name(), why));
                     break;
                 }

@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Backups of three HTTP ports that fail where they are told to. Each has two files, and all own the only partition. */
-@Timeout(20)
+@Timeout(60)
 class BackupCreateCommandTest {
 
     private static final String CONTENT = "table";
@@ -61,10 +62,15 @@ class BackupCreateCommandTest {
             servers.put(name, server);
         }
         servers.values().forEach(HttpServer::start);
+        List<String> words = new ArrayList<>(List.of(folder.toString(), "--token", "any", "--http", address("a")));
+        if (hanging.isEmpty()) {
+            // No node is left out for being slow.
+            words.addAll(List.of("--grace", "20000"));
+        }
         return new CommandLine(new BackupCreateCommand())
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
-                .execute(folder.toString(), "--token", "any", "--http", address("a"));
+                .execute(words.toArray(String[]::new));
     }
 
     private String address(String name) {
@@ -128,7 +134,7 @@ class BackupCreateCommandTest {
     void aNodeThatHangsDoesNotHoldUpThePauseOfTheOthers(String request) throws IOException {
         hanging.add(request);
 
-        assertMadeWithoutB("did not answer within 2 s of the others");
+        assertMadeWithoutB("did not answer within 2000 ms of the others");
     }
 
     @ParameterizedTest
@@ -154,6 +160,14 @@ class BackupCreateCommandTest {
         assertThat(create()).isEqualTo(1);
         assertThat(out.toString()).contains("no backup was made: of some keys of cache 'default'");
         assertThat(new BackupFolder(folder).names()).isEmpty();
+    }
+
+    @Test
+    void aGraceOfNoTimeIsRefused() {
+        CommandLine line = new CommandLine(new BackupCreateCommand()).setErr(new PrintWriter(out, true));
+
+        assertThat(line.execute(folder.toString(), "--grace", "0")).isEqualTo(2);
+        assertThat(out.toString()).contains("--grace is at least 1 ms");
     }
 
     @Test
