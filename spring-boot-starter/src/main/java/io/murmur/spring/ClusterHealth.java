@@ -6,7 +6,6 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.spring.MurmurProperties.OnFailure;
-import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 record ClusterHealth(String status, Map<String, Object> details) {
 
     private static final String AWAY = "is away";
-
-    /** The read takes less than the second that Kubernetes gives a probe. */
-    private static final CallOptions BRIEF = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(800));
 
     /**
      * Reads one key, as the application would. An application that does without its cache is up when that fails.
@@ -28,17 +24,18 @@ record ClusterHealth(String status, Map<String, Object> details) {
                 ? "default"
                 : caches.getCacheNames().stream().sorted().findFirst().orElse("default");
         int nodes = client.connectedNodes();
-        String cluster = nodes > 0 ? ask(client, cache) : AWAY;
+        CallOptions options = CallOptions.DEFAULT.withTimeout(properties.getHealthTimeout());
+        String cluster = nodes > 0 ? ask(client, cache, options) : AWAY;
         return new ClusterHealth(
                 !cluster.equals(AWAY) || properties.getOnFailure() == OnFailure.MISS ? "UP" : "DOWN",
                 Map.of("cluster", cluster, "connectedNodes", nodes));
     }
 
-    private static String ask(MurmurClient client, String cache) {
+    private static String ask(MurmurClient client, String cache, CallOptions options) {
         try {
             client.cache(CacheNames.of(cache), Codec.string(), Codec.stored())
                     .blocking()
-                    .get("murmur-health", BRIEF);
+                    .get("murmur-health", options);
             return "answers";
         } catch (MurmurException e) {
             // A cache that does not exist, or that this user may not read, tells nothing of the cluster.

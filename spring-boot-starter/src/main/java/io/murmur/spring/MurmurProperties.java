@@ -1,5 +1,6 @@
 package io.murmur.spring;
 
+import io.murmur.client.CallOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,9 @@ public class MurmurProperties {
 
     /** How long a call of the cache may take. */
     private Duration timeout = Duration.ofSeconds(1);
+
+    /** How long the read of a health check may take. The default is less than the second that Kubernetes gives a probe. */
+    private Duration healthTimeout = Duration.ofMillis(800);
 
     /** What becomes of a call when the cluster does not answer. */
     private OnFailure onFailure = OnFailure.MISS;
@@ -81,6 +85,16 @@ public class MurmurProperties {
 
     public void setTimeout(Duration timeout) {
         this.timeout = timeout;
+    }
+
+    public Duration getHealthTimeout() {
+        return healthTimeout;
+    }
+
+    public void setHealthTimeout(Duration healthTimeout) {
+        // What no call would take is refused at the start, and not by each check.
+        CallOptions.DEFAULT.withTimeout(healthTimeout);
+        this.healthTimeout = healthTimeout;
     }
 
     public OnFailure getOnFailure() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import java.lang.reflect.Constructor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,11 +13,12 @@ import java.util.Queue;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/** Retries of evictions while only some keys have lost their owners. */
+/** Which evictions are tried again, and in which order. */
 class FailedEvictionsTest {
 
     private final Queue<Runnable> retries = new ArrayDeque<>();
     private final List<Object> tried = new ArrayList<>();
+    private final List<MurmurException> refusals = new ArrayList<>();
 
     @Test
     void keysThatFailHoldUpNeitherTheThreadNorTheOtherKeys() {
@@ -44,6 +46,63 @@ class FailedEvictionsTest {
 
         assertThat(evictions.has(6)).isFalse();
         assertThat(evictions.has(0)).isTrue();
+    }
+
+    @Test
+    void aKeyIsKeptWhileTheNodesDoNotKnowTheUser() throws ReflectiveOperationException {
+        FailedEvictions evictions = failingOnceWith(failure(MurmurException.NotAuthenticated.class));
+        evictions.add("key");
+
+        retries.remove().run();
+        assertThat(evictions.has("key")).isTrue();
+        retries.remove().run();
+
+        assertThat(evictions.has("key")).isFalse();
+        assertThat(tried).containsExactly("key", "key");
+        assertThat(refusals).isEmpty();
+    }
+
+    @Test
+    void anEvictionThatIsForbiddenIsGivenUp() throws ReflectiveOperationException {
+        assertGivenUp(failure(MurmurException.Forbidden.class));
+    }
+
+    @Test
+    void anEvictionThatIsWrongIsGivenUp() throws ReflectiveOperationException {
+        assertGivenUp(failure(MurmurException.BadRequest.class));
+    }
+
+    private void assertGivenUp(MurmurException refusal) {
+        FailedEvictions evictions = failingOnceWith(refusal);
+        evictions.add("key");
+
+        retries.remove().run();
+
+        assertThat(evictions.has("key")).isFalse();
+        assertThat(retries).isEmpty();
+        assertThat(refusals).containsExactly(refusal);
+    }
+
+    private FailedEvictions failingOnceWith(MurmurException failure) {
+        return new FailedEvictions(
+                "cache",
+                key -> {
+                    tried.add(key);
+                    if (tried.size() == 1) {
+                        throw failure;
+                    }
+                },
+                () -> {},
+                refusals::add,
+                retries::add);
+    }
+
+    /** Only the client may call these constructors. They take a message and an effect, which does not matter here. */
+    private static MurmurException failure(Class<? extends MurmurException> kind) throws ReflectiveOperationException {
+        Constructor<?> constructor = kind.getDeclaredConstructors()[0];
+        constructor.setAccessible(true);
+        Object effect = constructor.getParameterTypes()[1].getEnumConstants()[0];
+        return kind.cast(constructor.newInstance("refused", effect));
     }
 
     private static MurmurException failureOfAClosedClient() {

@@ -1,9 +1,11 @@
 package io.murmur.spring;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
@@ -43,6 +45,10 @@ class MurmurAutoConfigurationTest {
     @BeforeAll
     static void start() {
         murmur = EmbeddedMurmur.start();
+        // An application does not wait for a cache that its settings name, and its first calls may be misses.
+        try (MurmurClient client = MurmurClient.builder().seed(murmur.address()).build()) {
+            client.createCache("people", CacheOptions.DEFAULT).join();
+        }
     }
 
     @AfterAll
@@ -54,7 +60,7 @@ class MurmurAutoConfigurationTest {
 
     private ApplicationContextRunner connected(String... properties) {
         return runner.withPropertyValues("spring.murmur.seeds=" + (murmur == null ? "" : murmur.address()))
-                .withPropertyValues("spring.murmur.timeout=10s")
+                .withPropertyValues("spring.murmur.timeout=10s", "spring.murmur.health-timeout=10s")
                 .withPropertyValues(properties);
     }
 
@@ -305,6 +311,21 @@ class MurmurAutoConfigurationTest {
             assertThat(context.getBean(HealthIndicator.class).health())
                     .extracting(Health::getStatus)
                     .isEqualTo(Status.UP);
+        });
+    }
+
+    @Test
+    void aClusterThatLacksTheCacheOfTheHealthCheckIsConnected() {
+        connected("spring.murmur.on-failure=fail").run(context -> {
+            HealthIndicator indicator = context.getBean(HealthIndicator.class);
+            context.getBean(SpringCaches.class).getCache("dropped");
+            assertThat(requireNonNull(indicator.health()).getDetails()).containsEntry("cluster", "answers");
+
+            context.getBean(MurmurClient.class).dropCache("dropped").join();
+
+            Health health = requireNonNull(indicator.health());
+            assertThat(health.getDetails()).containsEntry("cluster", "is connected");
+            assertThat(health.getStatus()).isEqualTo(Status.UP);
         });
     }
 

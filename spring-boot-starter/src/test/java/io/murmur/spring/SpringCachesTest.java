@@ -107,6 +107,23 @@ class SpringCachesTest {
     }
 
     @Test
+    void onceTheCacheManagerIsDestroyedTheCallersThreadAnswers() {
+        Queue<Thread> threads = new ConcurrentLinkedQueue<>();
+        caches.destroy();
+
+        CompletableFuture<String> loaded = near().retrieve("late", () -> {
+            threads.add(Thread.currentThread());
+            return CompletableFuture.completedFuture("loaded");
+        });
+
+        assertThat(loaded.getNow("not yet")).isEqualTo("loaded");
+        assertThat(threads).containsExactly(Thread.currentThread());
+        CompletableFuture<?> missed = requireNonNull(near().retrieve("never stored"));
+        assertThat(missed.isDone()).isTrue();
+        assertThat(missed.join()).isNull();
+    }
+
+    @Test
     void aFutureTellsOfAMissAndOfItsMethodsFailure() {
         IOException failure = new IOException("the database is away");
 
@@ -148,6 +165,33 @@ class SpringCachesTest {
 
         await(() ->
                 cache.get("k") == null && client.describeCache("dropped").join().isPresent());
+    }
+
+    @Test
+    void cachesThatAreNamedWhileTheClusterIsAwayAreMadeOnceItIsThere() throws IOException {
+        String port = Nodes.freePort();
+        String address = "127.0.0.1:" + port;
+        MurmurProperties properties = properties();
+        properties.setCaches(Map.of("configured", new MurmurProperties.CacheProperties()));
+        // There is room for one call. So the first cache waits for a node, and the second fails at once and is tried
+        // again.
+        try (MurmurClient early = MurmurClient.builder()
+                .seed(address)
+                .startWithoutNodes()
+                .maxInFlight(1)
+                .build()) {
+            SpringCaches own = new SpringCaches(early, properties);
+            own.getCache("named");
+
+            EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("port", port, "seeds", address));
+            try (MurmurClient other = MurmurClient.builder().seed(address).build()) {
+                await(() -> other.describeCache("configured").join().isPresent());
+                await(() -> other.describeCache("named").join().isPresent());
+            } finally {
+                own.destroy();
+                node.close();
+            }
+        }
     }
 
     @Test
