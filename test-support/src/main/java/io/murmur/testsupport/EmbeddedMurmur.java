@@ -39,9 +39,14 @@ public final class EmbeddedMurmur implements AutoCloseable {
         this.port = port;
     }
 
-    /** Starts one with a cache of the name 'default'. Returns when it serves. */
+    /** Starts one for Java clients, with a cache of the name 'default'. Returns when it serves. */
     public static EmbeddedMurmur start() {
         return start(Map.of());
+    }
+
+    /** Starts one that serves Redis clients as well, which takes longer the first time in a JVM. */
+    public static EmbeddedMurmur startWithRedisPort() {
+        return start(Map.of("resp.enabled", "true"));
     }
 
     /**
@@ -79,6 +84,8 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("host", "127.0.0.1");
         flags.put("port", Integer.toString(port));
         flags.put("http.port", "0");
+        // That port and its commands would be a third of the first start in a JVM.
+        flags.put("resp.enabled", "false");
         flags.put("resp.port", "0");
         flags.put("resp.hold-sockets", "false");
         flags.put("seeds", "127.0.0.1:" + port);
@@ -101,8 +108,16 @@ public final class EmbeddedMurmur implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** The port for Redis clients. */
+    /**
+     * Returns the port for Redis clients.
+     *
+     * @throws IllegalStateException unless it was started {@linkplain #startWithRedisPort() with one}
+     */
     public int redisPort() {
+        if (node.respPort() == 0) {
+            throw new IllegalStateException(
+                    "this node has no port for Redis clients; use startWithRedisPort(), or set resp.enabled to true");
+        }
         return node.respPort();
     }
 

@@ -1,0 +1,49 @@
+package io.murmur.testsupport;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A node in the test's own process. */
+@Timeout(60)
+class EmbeddedMurmurTest {
+
+    /** Prints how long the start took; run alone, that is the first start in a JVM. */
+    @Test
+    void itServesJavaClients() {
+        long startNanos = System.nanoTime();
+        try (EmbeddedMurmur murmur = EmbeddedMurmur.start()) {
+            System.out.println("started in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
+            try (MurmurClient client = murmur.client()) {
+                strings(client).put("key", "value");
+                assertThat(strings(client).get("key")).contains("value");
+            }
+            assertThatIllegalStateException().isThrownBy(murmur::redisPort).withMessageContaining("startWithRedisPort");
+        }
+    }
+
+    @Test
+    void itServesRedisClientsWhenAskedTo() throws IOException {
+        try (EmbeddedMurmur murmur = EmbeddedMurmur.startWithRedisPort();
+                MurmurClient client = murmur.client();
+                Socket redis = new Socket(InetAddress.getLoopbackAddress(), murmur.redisPort())) {
+            redis.getOutputStream().write("SET key value\r\n".getBytes(US_ASCII));
+
+            assertThat(redis.getInputStream().readNBytes(5)).asString(US_ASCII).isEqualTo("+OK\r\n");
+            assertThat(strings(client).get("key")).contains("value");
+        }
+    }
+
+    private static BlockingCache<String, String> strings(MurmurClient client) {
+        return client.cache("default", Codec.string(), Codec.string()).blocking();
+    }
+}
