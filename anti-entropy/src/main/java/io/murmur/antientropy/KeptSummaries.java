@@ -5,6 +5,7 @@ import io.murmur.kernel.Storage.Entry;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Digest;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.KeyHash;
 import io.murmur.kernel.message.SyncReply.SlotDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,7 +57,7 @@ final class KeptSummaries implements SlotSummaries, CellObserver {
             return;
         }
         int place = replicas.placeOf(key.cache());
-        long keyHash = EntryHash.of(key);
+        long keyHash = KeyHash.of(key);
         long sum = EntryHash.of(keyHash, Digest.of(now));
         long entries = 1;
         long bytes = WireBytes.of(key, now);

@@ -1,6 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.KeyHash;
 import io.murmur.kernel.message.SyncRequest;
 
 /**
@@ -25,6 +26,6 @@ final class Leaves {
 
     /** Which leaf a key is in, from 0. */
     static int of(Key key, int bits) {
-        return bits == 0 ? 0 : (int) (EntryHash.of(key) >>> (Long.SIZE - bits));
+        return bits == 0 ? 0 : (int) (KeyHash.of(key) >>> (Long.SIZE - bits));
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import io.murmur.kernel.Storage.Entry;
+import io.murmur.kernel.data.KeyHash;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -152,8 +153,9 @@ final class Compaction {
         if (!purge.isPast(entry)) {
             return false;
         }
+        long hash = KeyHash.of(entry.key());
         for (SsTable table : tables.tables()) {
-            if (table.mayHold(entry.key()) && !merged.contains(table)) {
+            if (table.mayHold(entry.key(), hash) && !merged.contains(table)) {
                 keptFor.add(table);
                 kept++;
                 return false;

@@ -9,14 +9,15 @@ import java.util.List;
 
 /**
  * The {@link CheckedFile file} that says which tables count: {@code how many 4 | their numbers 8 each}. It is there from the first start
- * on, so that a lost one is not taken for an empty store. Its magic tells whether there has ever been a slotMetadata of the slots
- * ({@link SlotMetadata}), so that a lost one of these is not taken for an empty one either.
+ * on, so that a lost one is not taken for an empty store. Its magic is the version of the store's files: a build refuses a store of a later one, whose tables it would
+ * take for damaged. It also tells whether there has ever been a {@link SlotMetadata}, so that a lost one of these is not taken for an empty one either.
  */
 final class Manifest {
 
     private static final String NAME = "manifest/manifest";
     private static final long MAGIC_WITHOUT_LEDGER = 0x4D75_726D_4D61_6E31L;
-    private static final long MAGIC = 0x4D75_726D_4D61_6E32L;
+    private static final long MAGIC_WITH_GUAVA_FILTERS = 0x4D75_726D_4D61_6E32L;
+    private static final long MAGIC = 0x4D75_726D_4D61_6E33L;
     private static final String REMEDY = ", so it is not known which tables count; restore " + NAME
             + " from a copy, or start this node with an empty data folder";
 
@@ -30,15 +31,15 @@ final class Manifest {
 
     /** Whether there must be a slotMetadata; none was before the first start, nor when it was written by earlier code. */
     boolean tellsOfLedger() throws IOException {
-        return file.exists() && file.read(REMEDY).magic() == MAGIC;
+        return file.exists() && read().magic() >= MAGIC_WITH_GUAVA_FILTERS;
     }
 
     /** The tables that count; none, and a manifest that says so, at the first start. The slotMetadata must be there by now. */
     List<Long> readOrBegin() throws IOException {
         if (file.exists()) {
-            CheckedFile.Content content = file.read(REMEDY);
+            CheckedFile.Content content = read();
             List<Long> numbers = numbers(content);
-            if (content.magic() == MAGIC_WITHOUT_LEDGER) {
+            if (content.magic() != MAGIC) {
                 prepare(numbers);
                 commit();
             }
@@ -52,10 +53,22 @@ final class Manifest {
         return List.of();
     }
 
+    private CheckedFile.Content read() throws IOException {
+        CheckedFile.Content content = file.read(REMEDY);
+        // The last byte of the magic counts the versions.
+        if (content.magic() >>> Byte.SIZE != MAGIC >>> Byte.SIZE || content.magic() < MAGIC_WITHOUT_LEDGER) {
+            throw file.damaged(REMEDY);
+        }
+        if (content.magic() > MAGIC) {
+            throw new IOException(
+                    "a later version has written this data folder, by " + NAME + "; start the version that wrote it");
+        }
+        return content;
+    }
+
     private List<Long> numbers(CheckedFile.Content content) throws IOException {
         ByteBuffer in = content.body();
-        boolean isKnown = content.magic() == MAGIC || content.magic() == MAGIC_WITHOUT_LEDGER;
-        if (!isKnown || in.remaining() < 4 || in.remaining() != 4 + 8L * in.getInt()) {
+        if (in.remaining() < 4 || in.remaining() != 4 + 8L * in.getInt()) {
             throw file.damaged(REMEDY);
         }
         List<Long> numbers = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.murmur.kernel.Storage.Entry;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.KeyHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -90,8 +91,9 @@ public final class SavedTables implements AutoCloseable {
     /** Returns the greatest cell of a key; null when there is none. */
     public @Nullable Cell get(Key key) throws IOException {
         Cell found = null;
+        long hash = KeyHash.of(key);
         for (SsTable table : tables) {
-            if (ownership.counts(table.number(), key) && table.mayHold(key)) {
+            if (ownership.counts(table.number(), key) && table.mayHold(key, hash)) {
                 found = Cell.merge(found, table.get(key));
             }
         }

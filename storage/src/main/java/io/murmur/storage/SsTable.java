@@ -1,14 +1,12 @@
 package io.murmur.storage;
 
-import com.google.common.hash.BloomFilter;
-import com.google.common.hash.Funnel;
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.KeyHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
@@ -32,25 +30,17 @@ final class SsTable {
 
     static final String FOLDER = "tables";
     static final String MAP = "cells";
-    static final Funnel<Key> FUNNEL = (key, into) -> into.putString(key.cache(), StandardCharsets.US_ASCII)
-            .putByte((byte) 0)
-            .putBytes(key.bytes());
 
     private final long number;
     private final Facts facts;
     private final boolean verified;
     private final DB db;
     private final BTreeMap<byte[], byte[]> cells;
-    private final BloomFilter<Key> filter;
+    private final KeyFilter filter;
     private final AtomicInteger readers = new AtomicInteger(1);
 
     private SsTable(
-            long number,
-            Facts facts,
-            boolean verified,
-            DB db,
-            BTreeMap<byte[], byte[]> cells,
-            BloomFilter<Key> filter) {
+            long number, Facts facts, boolean verified, DB db, BTreeMap<byte[], byte[]> cells, KeyFilter filter) {
         this.number = number;
         this.facts = facts;
         this.verified = verified;
@@ -157,9 +147,13 @@ final class SsTable {
         return Long.compareUnsigned(facts.greatestTimestamp(), timestamp) >= 0;
     }
 
-    /** False means surely not in here. */
-    boolean mayHold(Key key) {
-        return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mightContain(key);
+    /**
+     * False means surely not in here.
+     *
+     * @param hash the key's {@link KeyHash}
+     */
+    boolean mayHold(Key key, long hash) {
+        return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mayHold(key, hash);
     }
 
     /** The cell held for a key; throws when the file is broken, which MapDB tells by any exception whatever. */

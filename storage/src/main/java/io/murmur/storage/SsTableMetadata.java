@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import com.google.common.hash.BloomFilter;
+import com.google.common.hash.PrimitiveSink;
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.data.Key;
 import java.io.ByteArrayInputStream;
@@ -8,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
@@ -17,20 +19,21 @@ import java.util.zip.CRC32C;
  *   magic 8 | CRC32C of all behind 4 | entries 8 | first slot 4 | last slot 4 | greatest timestamp 8 | largest cell 4
  *           | bytes of the table's file 8 | CRC32C of the table's file 4
  *           | deaths 8 | oldest death 8 | how many are sampled 4 | each: slot 2, moment 8
- *           | how long what is known of the caches is 4 | that ({@link SsTableCaches}) | Bloom filter
+ *           | how long what is known of the caches is 4 | that ({@link SsTableCaches}) | {@link BlockedBloomFilter}
  * </pre>
  *
- * <p>Other magics have the files from before caches, and before that deaths, were counted, in which nothing stands for them.
+ * <p>Older files have other magics, and Guava's Bloom filter. The oldest are from before caches, and before that deaths, were counted: nothing stands for those in them.
  */
-record SsTableMetadata(SsTable.Facts facts, BloomFilter<Key> filter) {
+record SsTableMetadata(SsTable.Facts facts, KeyFilter filter) {
 
     private static final long MAGIC_WITHOUT_DEATHS = 0x4D75_726D_4661_6331L;
     private static final long MAGIC_WITHOUT_CACHES = 0x4D75_726D_4661_6332L;
-    private static final long MAGIC = 0x4D75_726D_4661_6333L;
+    private static final long MAGIC_WITH_GUAVA_FILTER = 0x4D75_726D_4661_6333L;
+    private static final long MAGIC = 0x4D75_726D_4661_6334L;
     private static final int CHECKED_FROM = 12;
     private static final int DEATHS_FROM = 52;
 
-    static void write(Disk disk, String name, SsTable.Facts facts, BloomFilter<Key> filter) throws IOException {
+    static void write(Disk disk, String name, SsTable.Facts facts, BlockedBloomFilter filter) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeLong(facts.entries());
@@ -44,7 +47,7 @@ record SsTableMetadata(SsTable.Facts facts, BloomFilter<Key> filter) {
         byte[] caches = facts.caches().toBytes();
         out.writeInt(caches.length);
         out.write(caches);
-        filter.writeTo(out);
+        filter.write(out);
         CRC32C crc = new CRC32C();
         crc.update(bytes.toByteArray());
         disk.delete(name);
@@ -95,7 +98,7 @@ record SsTableMetadata(SsTable.Facts facts, BloomFilter<Key> filter) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, CHECKED_FROM, bytes.length - CHECKED_FROM);
         long magic = in.getLong();
-        boolean isKnown = magic == MAGIC || magic == MAGIC_WITHOUT_CACHES || magic == MAGIC_WITHOUT_DEATHS;
+        boolean isKnown = magic >= MAGIC_WITHOUT_DEATHS && magic <= MAGIC;
         if (!isKnown || in.getInt() != (int) crc.getValue()) {
             throw new IOException(name + " is damaged: wrong checksum");
         }
@@ -108,8 +111,18 @@ record SsTableMetadata(SsTable.Facts facts, BloomFilter<Key> filter) {
                 in.getLong(),
                 in.getInt(),
                 magic == MAGIC_WITHOUT_DEATHS ? TombstoneTimes.UNKNOWN : readDeaths(in),
-                magic == MAGIC ? readCaches(in) : SsTableCaches.NONE);
-        ByteArrayInputStream filter = new ByteArrayInputStream(bytes, in.position(), in.remaining());
-        return new SsTableMetadata(facts, BloomFilter.readFrom(filter, SsTable.FUNNEL));
+                magic > MAGIC_WITHOUT_CACHES ? readCaches(in) : SsTableCaches.NONE);
+        return new SsTableMetadata(
+                facts,
+                magic > MAGIC_WITH_GUAVA_FILTER ? BlockedBloomFilter.read(in) : readGuavaFilter(bytes, in.position()));
+    }
+
+    private static KeyFilter readGuavaFilter(byte[] bytes, int from) throws IOException {
+        BloomFilter<Key> filter = BloomFilter.readFrom(
+                new ByteArrayInputStream(bytes, from, bytes.length - from),
+                (Key key, PrimitiveSink into) -> into.putString(key.cache(), StandardCharsets.US_ASCII)
+                        .putByte((byte) 0)
+                        .putBytes(key.bytes()));
+        return (key, hash) -> filter.mightContain(key);
     }
 }

@@ -4,6 +4,7 @@ import io.murmur.kernel.Disk;
 import io.murmur.kernel.Storage.Entry;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.KeyHash;
 import io.murmur.kernel.ring.Slots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,9 +116,10 @@ final class SsTableSet {
 
     private List<SsTable> suspects(Key key, long leastTimestamp, Runnable skipped) {
         List<SsTable> suspects = List.of();
+        long hash = KeyHash.of(key);
         for (SsTable table : tables) {
             if (table.reaches(leastTimestamp)) {
-                if (table.mayHold(key)) {
+                if (table.mayHold(key, hash)) {
                     suspects = suspects.isEmpty() ? new ArrayList<>() : suspects;
                     suspects.add(table);
                 } else {

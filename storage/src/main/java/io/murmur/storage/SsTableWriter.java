@@ -1,9 +1,7 @@
 package io.murmur.storage;
 
-import com.google.common.hash.BloomFilter;
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Key;
 import io.murmur.kernel.wire.WireWriter;
 import java.io.IOException;
 import org.mapdb.DB;
@@ -16,8 +14,6 @@ import org.mapdb.Serializer;
  */
 final class SsTableWriter {
 
-    private static final double FALSE_POSITIVES = 0.01;
-
     /**
      * With a cell larger than this, cells are kept outside the tree's leaves: a leaf has up to 32 entries, and a read of one would load
      * them all.
@@ -27,7 +23,7 @@ final class SsTableWriter {
     /**
      * What is to be written, as far as it is known before.
      *
-     * @param entries what the Bloom filter is made for, at one false positive in a hundred
+     * @param entries what the Bloom filter is made for
      * @param largestCellBytes no cell is larger
      */
     record Expected(long entries, int largestCellBytes) {}
@@ -36,7 +32,7 @@ final class SsTableWriter {
     private final long number;
     private final SsTableImage image;
     private final DB.TreeMapSink<byte[], byte[]> sink;
-    private final BloomFilter<Key> filter;
+    private final BlockedBloomFilter filter;
     private final WireWriter row = new WireWriter();
     private final TombstoneTimes.Census deaths = new TombstoneTimes.Census();
     private final SsTableCaches.Census caches = new SsTableCaches.Census();
@@ -51,7 +47,7 @@ final class SsTableWriter {
     SsTableWriter(Disk disk, long number, Expected expected) throws IOException {
         this.disk = disk;
         this.number = number;
-        this.filter = BloomFilter.create(SsTable.FUNNEL, Math.max(1, expected.entries()), FALSE_POSITIVES);
+        this.filter = BlockedBloomFilter.forKeys(expected.entries());
         this.image = SsTableImage.begin(disk, temporary(SsTable.fileOf(number)));
         DB.TreeMapMaker<byte[], byte[]> maker =
                 image.db().treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY);
@@ -73,7 +69,7 @@ final class SsTableWriter {
         } catch (DBException e) {
             throw new IOException("a table could not be written: " + e.getMessage(), e);
         }
-        filter.put(entry.key());
+        filter.add(entry.key());
         entries++;
         firstSlot = firstSlot < 0 ? entry.key().slot() : firstSlot;
         lastSlot = entry.key().slot();

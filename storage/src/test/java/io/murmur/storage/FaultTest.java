@@ -250,6 +250,26 @@ class FaultTest {
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("manifest is missing");
     }
 
+    /** The build before would take the tables of this one for damaged, and go on without them. */
+    @Test
+    void aStoreOfTheVersionBeforeIsOpenedAndMarkedAsOneOfThisVersion() throws IOException {
+        bench.write(key(1), live(10, 20));
+        bench.disk.flipBit("manifest/manifest", 7, 0);
+        assertThat(LogReplay.readAll(bench.disk, "manifest/manifest")[7]).isEqualTo((byte) '2');
+
+        bench.powerCut();
+
+        assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(10, 20)));
+        assertThat(LogReplay.readAll(bench.disk, "manifest/manifest")[7]).isEqualTo((byte) '3');
+    }
+
+    @Test
+    void aStoreOfALaterVersionIsRefused() throws IOException {
+        bench.disk.flipBit("manifest/manifest", 7, 2);
+
+        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("a later version");
+    }
+
     @Test
     void aManifestThatAKilledProcessDidNotSyncIsMadeDurableBeforeAnythingReliesOnIt() throws IOException {
         for (int round = 0; round < 20; round++) {

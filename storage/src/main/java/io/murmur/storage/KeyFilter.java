@@ -1,0 +1,15 @@
+package io.murmur.storage;
+
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.KeyHash;
+
+/** Filter that tells of most keys that a table does not have them. */
+interface KeyFilter {
+
+    /**
+     * Returns false only for a key that the table does not have.
+     *
+     * @param hash the key's {@link KeyHash}, which is taken once for all tables
+     */
+    boolean mayHold(Key key, long hash);
+}
