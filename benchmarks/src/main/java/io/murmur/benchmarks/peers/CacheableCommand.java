@@ -58,6 +58,12 @@ public final class CacheableCommand implements Callable<Integer> {
             description = "that call; several give rows for each (default: ${DEFAULT-VALUE})")
     private List<Integer> threads = List.of();
 
+    @Option(
+            names = "--thread-kind",
+            defaultValue = "platform",
+            description = "platform, or virtual as with spring.threads.virtual.enabled (default: ${DEFAULT-VALUE})")
+    private String threadKind = "platform";
+
     @Option(names = "--turns", defaultValue = "5", description = "of each row (default: ${DEFAULT-VALUE})")
     private int turns;
 
@@ -74,6 +80,9 @@ public final class CacheableCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (seconds < 1 || turns < 1 || keys < 1 || Collections.min(threads) < 1) {
             throw new IOException("--seconds, --turns, --keys and --threads must be at least 1");
+        }
+        if (!List.of("platform", "virtual").contains(threadKind)) {
+            throw new IOException("--thread-kind is platform or virtual, not " + threadKind);
         }
         String absence = MODULE.absence().orElse(null);
         if (absence != null) {
@@ -93,6 +102,8 @@ public final class CacheableCommand implements Callable<Integer> {
                         String.join(",", caches),
                         "--threads",
                         Joiner.on(',').join(threads),
+                        "--thread-kind",
+                        threadKind,
                         "--keys",
                         Integer.toString(keys),
                         "--warmup",

@@ -55,6 +55,8 @@ final class CacheableComparison {
         List<Integer> threads = Stream.of(option.apply("--threads").split(","))
                 .map(Integer::valueOf)
                 .toList();
+        Thread.Builder kind =
+                option.apply("--thread-kind").equals("virtual") ? Thread.ofVirtual() : Thread.ofPlatform();
         Map<String, Starting> caches = chosen(List.of(option.apply("--caches").split(",")));
         Results results = new Results(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
@@ -82,14 +84,14 @@ final class CacheableComparison {
                 methods.put(cache.getKey(), method);
             }
             for (CachedMethod method : methods.values()) {
-                hits(method, Collections.max(threads), Integer.parseInt(option.apply("--warmup")), keys);
+                hits(method, kind, Collections.max(threads), Integer.parseInt(option.apply("--warmup")), keys);
             }
             for (int count : threads) {
                 ListMultimap<String, Hits> turns = LinkedListMultimap.create();
                 for (int turn = Integer.parseInt(option.apply("--turns")); turn > 0; turn--) {
                     for (Map.Entry<String, CachedMethod> cache : methods.entrySet()) {
-                        hits(cache.getValue(), count, SETTLING_SECONDS, keys);
-                        turns.put(cache.getKey(), hits(cache.getValue(), count, seconds, keys));
+                        hits(cache.getValue(), kind, count, SETTLING_SECONDS, keys);
+                        turns.put(cache.getKey(), hits(cache.getValue(), kind, count, seconds, keys));
                     }
                 }
                 methods.keySet().forEach(cache -> report(results, cache, count, turns.get(cache)));
@@ -160,7 +162,8 @@ final class CacheableComparison {
                 .getProcessCpuTime();
     }
 
-    private static Hits hits(CachedMethod method, int callers, int seconds, int keys) throws InterruptedException {
+    private static Hits hits(CachedMethod method, Thread.Builder kind, int callers, int seconds, int keys)
+            throws InterruptedException {
         long missedBefore = method.calls();
         long cpuStart = cpuNanos();
         long start = System.nanoTime();
@@ -170,7 +173,7 @@ final class CacheableComparison {
         long[] count = {0};
         for (int number = 0; number < callers; number++) {
             SplittableRandom random = new SplittableRandom(number);
-            Thread thread = new Thread(() -> {
+            Thread thread = kind.start(() -> {
                 Histogram nanos = new Histogram(TimeUnit.MINUTES.toNanos(1), 2);
                 long calls = 0;
                 long now = System.nanoTime();
@@ -189,7 +192,6 @@ final class CacheableComparison {
                     count[0] += calls;
                 }
             });
-            thread.start();
             threads.add(thread);
         }
         for (Thread thread : threads) {
