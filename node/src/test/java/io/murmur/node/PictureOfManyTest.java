@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.gossip.LivenessState;
 import io.murmur.kernel.ring.Member;
+import io.murmur.kernel.ring.Ring;
 import io.murmur.node.http.HttpAccess;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
@@ -45,12 +46,14 @@ class PictureOfManyTest {
     /** Serves the page with one state of this cluster, and opens it. */
     private void open(MadeUpCluster cluster) throws IOException {
         DashboardFeed feed = cluster.feed();
+        // Not in the request: planning a large ring takes seconds, and after five the page would ask anew.
+        Ring ring = cluster.ring();
+        String events = "event: ring\ndata: " + feed.ring(ring) + "\n\nevent: state\ndata: "
+                + feed.state(cluster.moment(ring, null)).put("whole", true) + "\n\n";
         Routes routes = new Routes().add(new DashboardFiles());
         routes.get(
                 "/events",
-                (request, answer) -> answer.stream("text/event-stream")
-                        .send("event: ring\ndata: " + feed.ring(cluster.ring()) + "\n\nevent: state\ndata: "
-                                + feed.state(cluster.moment(null)).put("whole", true) + "\n\n"));
+                (request, answer) -> answer.stream("text/event-stream").send(events));
         HttpServer server = new HttpServer(routes, new HttpAccess("", "", null), HttpServer.Bounds.DEFAULT);
         server.listen(group.next(), bootstrap -> Server.bind(bootstrap, "127.0.0.1", 0, "http.port"));
         browser.open(server.port());
