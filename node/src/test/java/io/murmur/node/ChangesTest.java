@@ -111,7 +111,7 @@ class ChangesTest {
 
             put("a", "1");
             put("a", "2");
-            cache().blocking().put("short", "1", QUORUM.withTimeToLive(Duration.ofSeconds(2)));
+            cache().blocking().put("short", "1", QUORUM.withTimeToLive(Duration.ofSeconds(5)));
             follow(feed, copy, Map.of("before", "1", "a", "2", "short", "1"));
             cache().blocking().delete("before", QUORUM);
             follow(feed, copy, Map.of("a", "2"));

@@ -14,11 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Process of an application with many callers of one loading cache. A line of its input is a key that all ask for at once; then it says what they got, and how many milliseconds the slowest
- * has waited. Its database is a port that answers each process' number with a value.
+ * Process of an application with many callers of one loading cache. A line of its input is a key that all ask for at once; then it says what they got.
+ * Its database is a port that answers each process' number with a value.
  */
 final class LoadingProcess {
 
@@ -54,16 +53,13 @@ final class LoadingProcess {
 
     private static String askTogether(LoadingCache<String, String> cache, String key) throws InterruptedException {
         Set<String> answers = new ConcurrentSkipListSet<>();
-        AtomicLong longestMillis = new AtomicLong();
         CountDownLatch start = new CountDownLatch(1);
         Thread[] callers = new Thread[CALLERS];
         for (int caller = 0; caller < CALLERS; caller++) {
             callers[caller] = new Thread(() -> {
                 try {
                     start.await();
-                    long began = System.nanoTime();
                     answers.add(cache.get(key).orElse("nothing"));
-                    longestMillis.accumulateAndGet((System.nanoTime() - began) / 1_000_000, Math::max);
                 } catch (InterruptedException | RuntimeException e) {
                     answers.add("failed: " + e);
                 }
@@ -74,6 +70,6 @@ final class LoadingProcess {
         for (Thread caller : callers) {
             caller.join();
         }
-        return String.join(",", answers) + " " + longestMillis;
+        return String.join(",", answers);
     }
 }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -35,6 +36,10 @@ class OneLoadTest {
 
     private final List<Long> queries = new CopyOnWriteArrayList<>();
     private final AtomicBoolean killsNext = new AtomicBoolean();
+
+    /** The database answers no query before this is complete. */
+    private volatile CompletableFuture<Void> mayAnswer = CompletableFuture.completedFuture(null);
+
     private final List<Process> processes = new ArrayList<>();
     private final List<BufferedReader> outputs = new ArrayList<>();
     private final ServerSocket database = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -104,6 +109,7 @@ class OneLoadTest {
                 return;
             }
             LockSupport.parkNanos(QUERY_NANOS);
+            mayAnswer.join();
             client.getOutputStream().write((value + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -144,22 +150,21 @@ class OneLoadTest {
     @Test
     void aMissIsLoadedOnceAndAStaleValueIsAnsweredMeanwhile() throws Exception {
         ask("hot");
-        assertThat(answers()).allMatch(answer -> answer.startsWith("value-1 "));
+        assertThat(answers()).containsOnly("value-1");
         assertThat(queries).hasSize(1);
 
         long loaded = System.nanoTime();
         Await.until(
                 "the value is stale",
                 () -> System.nanoTime() - loaded > LoadingProcess.TIME_TO_LIVE.toNanos() + 200_000_000L);
+        mayAnswer = new CompletableFuture<>();
         ask("hot");
-        assertThat(answers())
-                .as("nobody waits for the query")
-                .allMatch(answer -> answer.startsWith("value-1"))
-                .allMatch(answer -> Long.parseLong(answer.split(" ")[1]) < QUERY_NANOS / 1_000_000);
+        assertThat(answers()).as("nobody waits for the query").containsOnly("value-1");
+        mayAnswer.complete(null);
         Await.until("it is loaded anew", () -> {
             try {
                 ask("hot");
-                return answers().stream().allMatch(answer -> answer.startsWith("value-2 "));
+                return answers().stream().allMatch("value-2"::equals);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -180,8 +185,8 @@ class OneLoadTest {
             Await.until("the next round is due", () -> System.nanoTime() - asked > QUERY_NANOS);
             ask("hot");
             answers = answers();
-            assertThat(answers).allMatch(answer -> answer.matches("killed|(value-[13],?)+ \\d+"));
-        } while (!answers.stream().allMatch(answer -> answer.matches("killed|value-3 .*")));
+            assertThat(answers).allMatch(answer -> answer.matches("killed|(value-[13],?)+"));
+        } while (!answers.stream().allMatch(answer -> answer.matches("killed|value-3")));
 
         assertThat(answers).containsOnlyOnce("killed");
         assertThat(queries).hasSize(3);
@@ -195,7 +200,7 @@ class OneLoadTest {
 
         assertThat(answers())
                 .containsOnlyOnce("killed")
-                .filteredOn(answer -> answer.startsWith("value-2 "))
+                .filteredOn("value-2"::equals)
                 .hasSize(3);
         assertThat(queries).hasSize(2).doesNotHaveDuplicates();
     }

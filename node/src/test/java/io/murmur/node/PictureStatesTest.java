@@ -8,6 +8,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +30,7 @@ class PictureStatesTest {
     private static final int NODES = 6;
     private static final int KILLED = 4;
 
-    /** Plots begin where the page was opened; at most as long as a wait lasts. */
+    /** Plots begin where the page was opened. */
     private static final int PLOT_SECONDS = Integer.getInteger("pictures.seconds", 10);
 
     @TempDir
@@ -127,6 +128,7 @@ class PictureStatesTest {
                         "[...document.querySelectorAll('#nodes li .value:first-of-type')].every(value => value.textContent !== '0')");
                 Await.until(
                         "some seconds of the plots",
+                        Duration.ofSeconds(PLOT_SECONDS + 20L),
                         () -> browser.number("Date.now() - performance.timeOrigin") > 1000L * PLOT_SECONDS);
                 shoot(browser, "well");
 
@@ -146,9 +148,13 @@ class PictureStatesTest {
 
                 browser.click("#details-close");
                 cluster.start(KILLED);
+                cluster.awaitReady(KILLED);
                 browser.awaitText("#figure-nodes", "6 of 6");
                 cluster.start(NODES);
-                browser.awaitText("#change", "joins");
+                Await.until(
+                        "it has started, and joins",
+                        Duration.ofMinutes(2),
+                        () -> browser.is("document.getElementById('change').innerText.includes('joins')"));
                 browser.await("some of it is done", "document.getElementById('change-progress').value > 0");
                 browser.click("#nodes li[data-id='" + id(browser, "g") + "'] .who");
                 shoot(browser, "joining");

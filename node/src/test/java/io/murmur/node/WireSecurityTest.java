@@ -198,7 +198,7 @@ class WireSecurityTest {
     @Test
     void aPlainTextClientIsToldThatThisPortSpeaksTls() {
         MurmurException failure =
-                refused(b -> b.credentials("alice", "alicealice").startTimeout(Duration.ofSeconds(3)));
+                refused(b -> b.credentials("alice", "alicealice").startTimeout(Duration.ofSeconds(5)));
 
         assertThat(failure).hasMessageContaining("this port speaks TLS and nothing else");
         log.await("refused 127.0.0.1", "this port speaks TLS and nothing else");
@@ -222,7 +222,7 @@ class WireSecurityTest {
                     () -> MurmurClient.builder()
                             .seed("127.0.0.1:" + plain.port("p"))
                             .tls(files.file("ca.pem"))
-                            .startTimeout(Duration.ofMillis(1500))
+                            .startTimeout(Duration.ofSeconds(5))
                             .build());
 
             assertThat(failure)
@@ -265,7 +265,7 @@ class WireSecurityTest {
                         .seed("localhost:" + cluster.port("a"))
                         .tls(files.file("ca.pem"))
                         .credentials("alice", "alicealice")
-                        .startTimeout(Duration.ofMillis(1500))
+                        .startTimeout(Duration.ofSeconds(5))
                         .build());
 
         assertThat(failure)

@@ -185,7 +185,9 @@ class StartTest {
 
     @Test
     void aNodeThatStopsDoesNotWaitLongForAClientThatStays() throws Exception {
-        TestCluster cluster = TestCluster.started(folder, "a");
+        TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("timeouts.drain", "20s"));
+        cluster.start("a");
+        cluster.awaitConnected();
         Duration drain = cluster.configuration("a").drainTimeout();
         try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
             long begun = System.nanoTime();
