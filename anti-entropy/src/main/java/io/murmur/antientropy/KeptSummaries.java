@@ -77,7 +77,7 @@ final class KeptSummaries implements SlotSummaries, CellObserver {
     }
 
     @Override
-    public void overwritten(Key key, Cell written) {
+    public void overwritten(Key key, Cell written, boolean isRead) {
         tree.forget(key.slot(), key.slot());
         for (Count count : counting) {
             if (count.hasPassed(key)) {

@@ -88,7 +88,7 @@ class KeptSummariesTest {
         }
         held.put(key, cell);
         if (random.nextInt(4) == 0) {
-            kept.overwritten(key, cell);
+            kept.overwritten(key, cell, false);
         } else {
             kept.changed(key, former, cell);
         }
@@ -146,7 +146,7 @@ class KeptSummariesTest {
         while (!later.isEmpty()) {
             runOneLater();
             // Written over and over, and never known what was there before: an answer comes all the same.
-            kept.overwritten(key, Objects.requireNonNull(held.get(key)));
+            kept.overwritten(key, Objects.requireNonNull(held.get(key)), false);
         }
         assertThat(answers).containsExactly(before);
         assertThat(kept.knownSlots()).isEqualTo(15);

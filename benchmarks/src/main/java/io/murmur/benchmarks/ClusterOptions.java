@@ -66,6 +66,11 @@ public final class ClusterOptions {
         return start(hosts, data, basePort);
     }
 
+    /** Starts a second cluster like the first; see {@link #startBuild}. */
+    LocalCluster startAnother(String folder, int portOffset) throws IOException, InterruptedException {
+        return start(node -> "127.0.0.1", data.resolve(folder), basePort + portOffset);
+    }
+
     /**
      * Starts as many nodes of another build, by its launcher.
      *

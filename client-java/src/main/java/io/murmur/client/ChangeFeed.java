@@ -3,6 +3,7 @@ package io.murmur.client;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.feed.FollowerGroup;
 import io.murmur.kernel.message.ChangePosition;
+import io.murmur.kernel.message.ClientReply;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -207,8 +208,10 @@ public final class ChangeFeed<K, V>
 
     /** Adds a cursor's next changes, and returns whether more may follow at once. */
     private boolean step(FeedCursors.Cursor cursor, List<EntryChange<K, V>> changes) {
+        Map<Key, ClientReply.Value> values = Map.of();
         if (cursor.unread.isEmpty()) {
-            ChangePosition.Step step = calls.follow(cursor.position);
+            ChangePosition.Step step = calls.follow(cursor.position, cursor.shares);
+            values = step.values();
             cursor.unread = step.keysOfEntries();
             cursor.behindUnread = step.next();
             ChangePosition.Restart restart = step.restart();
@@ -222,7 +225,7 @@ public final class ChangeFeed<K, V>
         }
         boolean wereAny = !cursor.unread.isEmpty();
         if (wereAny) {
-            cursor.unread = read(cursor.unread.stream().filter(cursor::holds).toList(), changes);
+            cursor.unread = tell(cursor.unread.stream().filter(cursor::holds).toList(), values, changes);
         }
         if (cursor.unread.isEmpty()) {
             cursor.position = cursor.behindUnread;
@@ -230,28 +233,32 @@ public final class ChangeFeed<K, V>
         return wereAny || cursor.position.isLookingThrough();
     }
 
-    /** Reads keys, and returns those for whose values there was no room in the answers. */
-    private List<Key> read(List<Key> wanted, List<EntryChange<K, V>> changes) {
+    /** Tells of keys, of which those are read that have come without a value. Returns those for whose values there was no room in the answers. */
+    private List<Key> tell(List<Key> wanted, Map<Key, ClientReply.Value> values, List<EntryChange<K, V>> changes) {
         Map<Key, K> keys = new LinkedHashMap<>();
+        List<K> unread = new ArrayList<>();
         for (Key key : wanted) {
             try {
-                keys.put(key, cache.codec.exactKey(key));
+                K decoded = cache.codec.exactKey(key);
+                keys.put(key, decoded);
+                if (!values.containsKey(key)) {
+                    unread.add(decoded);
+                }
             } catch (MurmurException e) {
                 changes.add(new EntryChange.Unreadable<>(text(key), e));
             }
         }
-        Batch<K, Read<V>> read = FeedCalls.await(cache.batches.readAll(keys.values(), FeedCalls.QUORUM, false));
-        for (MurmurException failure : read.failed().values()) {
-            boolean isForWantOfRoom = failure instanceof MurmurException.Overloaded
-                    && !read.done().isEmpty();
-            if (!isForWantOfRoom && !(failure instanceof MurmurException.BadRequest)) {
-                throw failure;
-            }
-        }
+        Batch<K, Read<V>> read = read(unread);
         List<Key> left = new ArrayList<>();
         keys.forEach((key, decoded) -> {
-            Read<V> found = read.done().get(decoded);
+            ClientReply.Value value = values.get(key);
             MurmurException why = read.failed().get(decoded);
+            Read<V> found = null;
+            try {
+                found = value == null ? read.done().get(decoded) : cache.codec.read(value, null);
+            } catch (MurmurException.BadRequest e) {
+                why = e;
+            }
             if (found != null) {
                 if (isNews(key, found)) {
                     changes.add(change(decoded, found));
@@ -263,6 +270,22 @@ public final class ChangeFeed<K, V>
             }
         });
         return left;
+    }
+
+    /** Throws unless all that has failed is unreadable, or has found no room beside other values. */
+    private Batch<K, Read<V>> read(List<K> keys) {
+        if (keys.isEmpty()) {
+            return new Batch<>(Map.of(), Map.of());
+        }
+        Batch<K, Read<V>> read = FeedCalls.await(cache.batches.readAll(keys, FeedCalls.QUORUM, false));
+        for (MurmurException failure : read.failed().values()) {
+            boolean isForWantOfRoom = failure instanceof MurmurException.Overloaded
+                    && !read.done().isEmpty();
+            if (!isForWantOfRoom && !(failure instanceof MurmurException.BadRequest)) {
+                throw failure;
+            }
+        }
+        return read;
     }
 
     private static String text(Key key) {

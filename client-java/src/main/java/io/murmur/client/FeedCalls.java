@@ -6,6 +6,7 @@ import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
@@ -25,12 +26,13 @@ final class FeedCalls {
         this.cache = cache.stored();
     }
 
-    /** Returns what a follower is told at a position. */
-    ChangePosition.Step follow(ChangePosition position) {
+    /** Returns what a follower is told at a position, for some shares of the keys. */
+    ChangePosition.Step follow(ChangePosition position, Set<Integer> shares) {
+        int bits = shares.stream().mapToInt(share -> 1 << share).sum();
         return position.take(ask(
                 !position.isLookingThrough(),
                 (id, epoch, deadline, origin) ->
-                        position.request(id, epoch, deadline, cache.name, ClientRequest.MAX_BATCH)));
+                        position.request(id, epoch, deadline, cache.name, ClientRequest.MAX_BATCH, bits)));
     }
 
     /** Throws a {@link MurmurException.BadRequest} when the cache may evict values that never expire. */
@@ -38,7 +40,7 @@ final class FeedCalls {
         ask(
                 true,
                 (id, epoch, deadline, origin) ->
-                        new ClientRequest.GetChanges(id, epoch, deadline, cache.name, 0, 0, 1, true));
+                        new ClientRequest.GetChanges(id, epoch, deadline, cache.name, 0, 0, 1, 0, true));
     }
 
     /** All followers of a cache begin at the same node, which keeps one journal for them. */

@@ -106,7 +106,8 @@ public final class Engine implements Receiver {
                 control.timers(),
                 environment.control().random(),
                 settings.membership().caches(),
-                () -> tracker(environment, true));
+                () -> tracker(environment, true),
+                settings.keysWorthAReport());
         this.census = new KeyCensus(settings.self().id(), environment.clock(), shards, this::ring);
         BudgetShares shares = new BudgetShares();
         for (int index = 0; index < environment.shards().size(); index++) {
@@ -386,8 +387,12 @@ public final class Engine implements Receiver {
                 }
             }
             case SyncReply reply -> toAsker(from, reply);
-            case TrackingMessage.Track track ->
-                shards.forEach(shard -> shard.loop().run(() -> shard.quorum().track(from, track)));
+            case TrackingMessage.Track track -> {
+                if (ring() != null) {
+                    shards.forEach(
+                            shard -> shard.loop().run(() -> shard.quorum().track(from, track)));
+                }
+            }
             case TrackingMessage.Changes report ->
                 control.run(() -> {
                     changes.receive(from, report);
@@ -414,12 +419,11 @@ public final class Engine implements Receiver {
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.GetChanges asked) {
-            control.run(() -> {
+            control.run(() -> journals.answer(asked, result -> {
                 Ring now = ring();
-                ClientReply answer =
-                        new ClientReply.One(asked.id(), now == null ? 0 : now.epoch(), journals.answer(asked));
+                ClientReply answer = new ClientReply.One(asked.id(), now == null ? 0 : now.epoch(), result);
                 home.execute(() -> reply.accept(answer));
-            });
+            }));
         } else {
             router.call(request, sinceNanos, home, reply);
         }

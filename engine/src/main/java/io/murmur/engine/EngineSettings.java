@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
  * @param sync by shard
  * @param keepsHints whether writes are kept for owners that are away
  * @param copiesTimeout how long owners may take to say which version of a key they hold
+ * @param keysWorthAReport followers are told of values when there are so many keys for each shard of the cluster: fewer cost less to read
  */
 public record EngineSettings(
         Member self,
@@ -26,4 +27,5 @@ public record EngineSettings(
         IntFunction<HintSettings> hints,
         IntFunction<SyncSettings> sync,
         boolean keepsHints,
-        Duration copiesTimeout) {}
+        Duration copiesTimeout,
+        int keysWorthAReport) {}

@@ -18,8 +18,9 @@ public interface CellObserver {
      * A key's cell is another, or the same as before; what it was, only the tables know, and they were not asked.
      *
      * @param written the one that has come; they may hold a greater one
+     * @param isRead whether it is known all the same that reads find this one now
      */
-    void overwritten(Key key, Cell written);
+    void overwritten(Key key, Cell written, boolean isRead);
 
     /** What the slots {@code firstSlot..lastSlot} hold is not what it was: dead cells have been forgotten, or a damaged file was lost. */
     void changed(int firstSlot, int lastSlot);
@@ -35,9 +36,9 @@ public interface CellObserver {
             }
 
             @Override
-            public void overwritten(Key key, Cell written) {
-                first.overwritten(key, written);
-                other.overwritten(key, written);
+            public void overwritten(Key key, Cell written, boolean isRead) {
+                first.overwritten(key, written, isRead);
+                other.overwritten(key, written, isRead);
             }
 
             @Override

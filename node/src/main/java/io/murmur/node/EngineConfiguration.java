@@ -21,6 +21,9 @@ final class EngineConfiguration {
     /** How long owners may take to say which version of a key they hold. */
     private static final Duration COPIES_TIMEOUT = Duration.ofMillis(500);
 
+    /** A question and its report cost about as much as the reads of so many keys. */
+    private static final int KEYS_WORTH_A_REPORT = 4;
+
     private final NodeConfiguration configuration;
     private final Caches caches;
 
@@ -51,7 +54,8 @@ final class EngineConfiguration {
                 index -> HintSettings.of(index, configuration.shards()).withWindow(configuration.hintWindow()),
                 parts::sync,
                 configuration.hints(),
-                COPIES_TIMEOUT);
+                COPIES_TIMEOUT,
+                KEYS_WORTH_A_REPORT);
     }
 
     /** Returns the shard that a slot belongs to. */

@@ -3,6 +3,8 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterators;
 import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
@@ -204,6 +206,31 @@ class ChangesTest {
     }
 
     /** One answer has no room for all of them. */
+    /** So many at once mostly come with their values. */
+    @Test
+    void manyChangesAreToldInJavaAndOverHttp() throws Exception {
+        Map<String, String> all =
+                IntStream.range(0, 1500).boxed().collect(Collectors.toMap(i -> "key-" + i, i -> "value-" + i));
+        Map<String, String> copy = new HashMap<>();
+        put("first", "1");
+        try (ChangeFeed<String, String> feed = cache().changes("copy");
+                Stream<String> body = events("a", "start").body()) {
+            Iterator<String> lines = body.iterator();
+            next(lines, "data: {\"change\":\"put\",\"key\":\"first\"");
+            follow(feed, copy, Map.of("first", "1"));
+
+            cache().blocking().delete("first", QUORUM);
+            assertThat(cache().blocking().putAll(all, QUORUM).failed()).isEmpty();
+
+            Map<String, String> missing = new HashMap<>(all);
+            while (!missing.isEmpty()) {
+                JsonNode change = new ObjectMapper().readTree(next(lines, "data: "));
+                missing.remove(change.path("key").asText(), change.path("value").asText());
+            }
+            follow(feed, copy, all);
+        }
+    }
+
     @Test
     void largeValuesAreToldOneAfterTheOther() {
         Map<String, String> expected = new HashMap<>();

@@ -1,15 +1,19 @@
 package io.murmur.quorum;
 
 import io.murmur.kernel.Clock;
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.feed.FollowerGroup;
 import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.Slots;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -22,7 +26,7 @@ final class ChangeJournal implements ChangeTracker.Listener {
     /** Who is further behind looks through the cache instead. */
     static final int MOST_CHANGES = 1 << 18;
 
-    /** Of keys in one answer. */
+    /** Of keys and values in one answer. */
     private static final int MOST_BYTES = 1 << 20;
 
     /** Of keys that are kept, with what it takes to keep them. */
@@ -85,17 +89,19 @@ final class ChangeJournal implements ChangeTracker.Listener {
 
     @Override
     public void changed(List<TrackingMessage.Change> changes) {
-        changes.forEach(change -> add(change.key()));
+        long nowMillis = clock.wallMillis();
+        changes.forEach(change -> add(change.key(), nowMillis));
     }
 
     @Override
     public void expired(List<Key> keys) {
-        keys.forEach(this::add);
+        long nowMillis = clock.wallMillis();
+        keys.forEach(key -> add(key, nowMillis));
     }
 
     @Override
     public void cleared(String ignored) {
-        add(ClearMark.key(cache, 0, Slots.COUNT - 1));
+        add(ClearMark.key(cache, 0, Slots.COUNT - 1), clock.wallMillis());
     }
 
     @Override
@@ -103,12 +109,12 @@ final class ChangeJournal implements ChangeTracker.Listener {
         begin();
     }
 
-    private void add(Key key) {
+    private void add(Key key, long nowMillis) {
         if (!untold.add(key)) {
             return;
         }
         last++;
-        entries.add(new Entry(key, clock.wallMillis()));
+        entries.add(new Entry(key, nowMillis));
         keptBytes += ENTRY_BYTES + key.bytes().length;
         while (last - forgotten > MOST_CHANGES || keptBytes > MOST_KEPT_BYTES) {
             markTold(forgotten + 1);
@@ -131,28 +137,49 @@ final class ChangeJournal implements ChangeTracker.Listener {
         }
     }
 
-    /** Returns what has changed since a place; see {@link io.murmur.kernel.message.ClientRequest.GetChanges}. */
-    ClientReply.ChangedKeys since(long journal, long number, int most) {
+    /** Returns about how many keys the answer will have; 0 when even the last of them has changed so long ago that its reports are forgotten. */
+    long recentKeysFor(ClientRequest.GetChanges asked) {
+        int shares = Integer.bitCount(asked.shares() & ((1 << FollowerGroup.SHARES) - 1));
+        if (!goesOn(asked) || asked.number() == last || shares == 0) {
+            return 0;
+        }
+        long until = Math.min(last, asked.number() + Math.max(1, (long) asked.most() * FollowerGroup.SHARES / shares));
+        boolean isRecent = clock.wallMillis() - entry(until).atMillis() < ChangeTracker.SETTLING.toMillis();
+        return isRecent ? Math.ceilDiv((until - asked.number()) * shares, FollowerGroup.SHARES) : 0;
+    }
+
+    private boolean goesOn(ClientRequest.GetChanges asked) {
+        return asked.journal() == id && asked.number() >= forgotten && asked.number() <= last;
+    }
+
+    /** Returns what has changed since the place that is asked for, with the values that have been read. */
+    ClientReply.ChangedKeys answer(ClientRequest.GetChanges asked, ReportedReads.Values read) {
         if (!isOpen) {
             return new ClientReply.ChangedKeys(0, 0, 0, false, List.of());
         }
-        if (journal != id || number < forgotten || number > last) {
+        if (!goesOn(asked)) {
             // Who goes on from here is told of all that changes from now on, also of what is in the journal already.
             markTold(last);
             return new ClientReply.ChangedKeys(id, last, toldUntil(clock.wallMillis()), false, List.of());
         }
         List<Key> keys = new ArrayList<>();
-        long reached = number;
+        List<Optional<ClientReply.Value>> values = new ArrayList<>();
+        long reached = asked.number();
         int bytes = 0;
-        while (reached < last && keys.size() < most && bytes <= MOST_BYTES) {
+        while (reached < last && keys.size() < asked.most() && bytes <= MOST_BYTES) {
             Key key = entry(++reached).key();
-            keys.add(key);
-            bytes += key.bytes().length;
+            if ((asked.shares() >>> FollowerGroup.shareOf(key) & 1) != 0 || ClearMark.isKey(key)) {
+                Optional<ClientReply.Value> value = read.of(key);
+                Cell.Live cell = value.isEmpty() ? null : value.get().cell();
+                keys.add(key);
+                values.add(value);
+                bytes += key.bytes().length + (cell == null ? 0 : cell.value().length);
+            }
         }
         markTold(reached);
         long heardMillis =
                 reached == last ? clock.wallMillis() : entry(reached + 1).atMillis();
-        return new ClientReply.ChangedKeys(id, reached, toldUntil(heardMillis), true, keys);
+        return new ClientReply.ChangedKeys(id, reached, toldUntil(heardMillis), true, keys, values);
     }
 
     private long toldUntil(long heardMillis) {

@@ -12,6 +12,7 @@ import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -29,11 +30,21 @@ public final class ChangeJournals {
     private final RandomGenerator random;
     private final Caches caches;
     private final Supplier<ChangeTracker> trackers;
+    private final int keysWorthAReport;
     private final Map<String, Followed> followed = new HashMap<>();
 
-    /** @param trackers makes trackers for followers */
+    /**
+     * @param trackers makes trackers for followers
+     * @param keysWorthAReport an answer has the values of its keys when there are so many for each shard that is asked for that
+     */
     public ChangeJournals(
-            Clock clock, Timers timers, RandomGenerator random, Caches caches, Supplier<ChangeTracker> trackers) {
+            Clock clock,
+            Timers timers,
+            RandomGenerator random,
+            Caches caches,
+            Supplier<ChangeTracker> trackers,
+            int keysWorthAReport) {
+        this.keysWorthAReport = keysWorthAReport;
         this.clock = clock;
         this.timers = timers;
         this.random = random;
@@ -52,18 +63,20 @@ public final class ChangeJournals {
         }
     }
 
-    /** Answers a follower; the first question for a cache begins its journal. */
-    public ClientReply.Result answer(ClientRequest.GetChanges asked) {
+    /** Answers a follower, within 50 ms; the first question for a cache begins its journal. */
+    public void answer(ClientRequest.GetChanges asked, Consumer<ClientReply.Result> then) {
         String cache = asked.cache();
         CacheSettings settings = caches.get(cache);
         if (settings == null) {
-            return new ClientReply.Failed(Replica.unknownCache(cache));
+            then.accept(new ClientReply.Failed(Replica.unknownCache(cache)));
+            return;
         }
         if (asked.refusesEviction()
                 && caches.isBounded(settings)
                 && settings.budget().eviction().isByUse()) {
-            return new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
-                    + "' may evict a value before it is written behind; set its eviction to ttl or none"));
+            then.accept(new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
+                    + "' may evict a value before it is written behind; set its eviction to ttl or none")));
+            return;
         }
         Followed one = followed.get(cache);
         if (one == null) {
@@ -75,12 +88,19 @@ public final class ChangeJournals {
         }
         one.askedNanos = clock.monotonicNanos();
         if (one.tracker.isCutOff()) {
-            return new ClientReply.Failed(new Failure.Unavailable(0, 1));
+            then.accept(new ClientReply.Failed(new Failure.Unavailable(0, 1)));
+            return;
         }
         if (one.tracker.hearsAll()) {
             one.journal.hearsAll();
         }
-        return one.journal.since(asked.journal(), asked.number(), asked.most());
+        ChangeJournal journal = one.journal;
+        long recent = journal.recentKeysFor(asked);
+        if (recent > 0 && recent >= (long) keysWorthAReport * one.tracker.reportingShards()) {
+            one.tracker.read(values -> then.accept(journal.answer(asked, values)));
+        } else {
+            then.accept(journal.answer(asked, ReportedReads.Values.NONE));
+        }
     }
 
     private void endIfIdle(String cache, Followed one) {

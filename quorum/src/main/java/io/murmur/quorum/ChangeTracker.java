@@ -16,7 +16,6 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -54,7 +54,11 @@ public final class ChangeTracker {
     /** Owners that have not answered by then are taken to be away. */
     private static final Duration OPENING = Duration.ofSeconds(1);
 
-    private static final Duration SETTLING = Duration.ofSeconds(1);
+    /** So long the reports of a key are kept. */
+    static final Duration SETTLING = Duration.ofSeconds(1);
+
+    /** Of cells that are kept for {@link #read}. */
+    private static final long MOST_CELL_BYTES = 32 << 20;
 
     /** Whoever keeps values, or hands them to those who do. On the control thread. */
     public interface Listener {
@@ -82,12 +86,12 @@ public final class ChangeTracker {
     private final Caches settings;
     private final boolean isForFollowers;
     private final Set<String> caches = new TreeSet<>();
-    private final Map<Source, Stream> streams = new LinkedHashMap<>();
+    private final ReportStreams streams = new ReportStreams();
     private final List<Runnable> waiting = new ArrayList<>();
     private final Map<Key, KeyReports> reports = new LinkedHashMap<>();
+    private final ReportedReads reads;
     private final Set<String> cleared = new LinkedHashSet<>();
-    private final Map<PlanKey, ReplicaPlan> plans = new HashMap<>();
-    private long plannedEpoch;
+    private @Nullable SharedPlans plans;
     private Listener listener = new Listener() {
         @Override
         public void changed(List<Change> changes) {}
@@ -100,28 +104,14 @@ public final class ChangeTracker {
     };
 
     private long id;
+    private long questions;
+    private long reportsTaken;
+    private long cellBytes;
     private long beganNanos;
     private long askedNanos;
     private boolean isOpen;
     private boolean isOpenedAnew;
     private boolean isLooking;
-
-    private record Source(NodeId node, int shard) {}
-
-    private record PlanKey(int partition, int replicas) {}
-
-    /** Reports of one shard of an owner. */
-    private static final class Stream {
-        private final long id;
-        private final int shards;
-        private long next;
-        private long heardNanos;
-
-        Stream(TrackingMessage.Changes first) {
-            id = first.stream();
-            shards = first.shards();
-        }
-    }
 
     /**
      * @param rings gives the newest ring that this node knows; null where there is none yet
@@ -148,6 +138,7 @@ public final class ChangeTracker {
         this.isAway = isAway;
         this.settings = settings;
         this.isForFollowers = isForFollowers;
+        this.reads = new ReportedReads(clock, timers, rings, streams, reports);
     }
 
     /** Has somebody told of what changes. */
@@ -175,7 +166,7 @@ public final class ChangeTracker {
     public void end() {
         caches.clear();
         streams.clear();
-        reports.clear();
+        forgetReports();
         cleared.clear();
         isOpen = false;
         isOpenedAnew = false;
@@ -198,11 +189,23 @@ public final class ChangeTracker {
 
     private void ask() {
         askedNanos = clock.monotonicNanos();
+        questions++;
         Ring ring = rings.get();
         if (ring != null) {
-            TrackingMessage.Track track = new TrackingMessage.Track(id, List.copyOf(caches), isForFollowers);
+            TrackingMessage.Track track = new TrackingMessage.Track(id, List.copyOf(caches), isForFollowers, questions);
             ring.participants().forEach(member -> network.send(member.id(), track));
         }
+    }
+
+    /** Returns how many shards answer a question. */
+    int reportingShards() {
+        return streams.size();
+    }
+
+    /** Reads the keys that have changed lately at QUORUM, all by one question to the owners. */
+    void read(Consumer<ReportedReads.Values> then) {
+        reads.await(questions + 1, then);
+        ask();
     }
 
     // ---- what owners report
@@ -212,23 +215,14 @@ public final class ChangeTracker {
         if (report.id() != id || caches.isEmpty()) {
             return;
         }
-        Source source = new Source(from, report.shard());
-        Stream stream = streams.get(source);
-        boolean isMissing;
-        if (stream == null || stream.id != report.stream()) {
-            stream = new Stream(report);
-            streams.put(source, stream);
-            isMissing = isOpen;
-        } else if (report.number() < stream.next) {
+        ReportStreams.Place place = streams.take(from, report, clock.monotonicNanos());
+        if (place == ReportStreams.Place.PASSED) {
             return;
-        } else {
-            isMissing = report.number() > stream.next;
         }
-        stream.next = report.number() + 1;
-        stream.heardNanos = clock.monotonicNanos();
-        if (isMissing) {
+        if (place == ReportStreams.Place.BEHIND_A_GAP || (place == ReportStreams.Place.FIRST && isOpen)) {
             lose();
         }
+        reportsTaken++;
         take(from, report.changes());
         if (!report.expired().isEmpty()) {
             listener.expired(report.expired());
@@ -236,6 +230,7 @@ public final class ChangeTracker {
         if (!isOpen && haveAllAnswered()) {
             opened();
         }
+        reads.took(report.asOf(), reportsTaken);
     }
 
     /** Whether every node reports that is there. */
@@ -250,7 +245,7 @@ public final class ChangeTracker {
                 && ring != null
                 && 2
                                 * ring.participants().stream()
-                                        .filter(member -> hasAnswered(member.id()))
+                                        .filter(member -> streams.hearsAllOf(member.id()))
                                         .count()
                         <= ring.participants().size();
     }
@@ -260,16 +255,7 @@ public final class ChangeTracker {
         return ring != null
                 && ring.participants().stream()
                         .map(Member::id)
-                        .allMatch(node -> isAway.test(node) || hasAnswered(node));
-    }
-
-    private boolean hasAnswered(NodeId node) {
-        Stream first = streams.get(new Source(node, 0));
-        return first != null
-                && streams.keySet().stream()
-                                .filter(source -> source.node().equals(node))
-                                .count()
-                        >= first.shards;
+                        .allMatch(node -> isAway.test(node) || streams.hearsAllOf(node));
     }
 
     private void opened() {
@@ -289,15 +275,28 @@ public final class ChangeTracker {
 
     /** What was told before rests on owners that were not heard of, or on reports that nobody has. */
     private void lose() {
-        reports.clear();
+        forgetReports();
         listener.lost();
+    }
+
+    private void forgetReports() {
+        reports.clear();
+        cellBytes = 0;
     }
 
     private void take(NodeId from, List<Change> changes) {
         List<Change> told = new ArrayList<>();
+        long now = clock.monotonicNanos();
         for (Change change : changes) {
-            KeyReports known = reportsOf(change.key());
-            known.add(from, change.version());
+            KeyReports known = reportsOf(change.key(), now);
+            if (known == null) {
+                continue;
+            }
+            // Before all are heard, an owner's stream may begin anew unnoticed.
+            boolean counts = isOpen && cellBytes < MOST_CELL_BYTES;
+            cellBytes -= known.cellBytes();
+            known.add(from, change.version(), counts ? change.held() : null, reportsTaken);
+            cellBytes += known.cellBytes();
             Version news = known.newestUntold() == null ? null : news(change.key(), known);
             if (news != null) {
                 known.told = news;
@@ -307,12 +306,20 @@ public final class ChangeTracker {
         tell(told);
     }
 
-    private KeyReports reportsOf(Key key) {
+    /** Returns null where this node does not know the key's owners. */
+    private @Nullable KeyReports reportsOf(Key key, long nowNanos) {
         KeyReports known = reports.get(key);
+        Ring ring = rings.get();
+        if (ring == null || (known != null && known.plan.ring.epoch() == ring.epoch())) {
+            return known;
+        }
+        CacheSettings cache = settings.getToClear(ClearMark.cacheOf(key.cache()));
+        ReplicaPlan plan = plan(ring, key, cache == null ? ring.replicas() : cache.replicas());
         if (known == null) {
-            known = new KeyReports(clock.monotonicNanos());
+            known = new KeyReports(nowNanos, plan);
             reports.put(key, known);
         }
+        known.plan = plan;
         return known;
     }
 
@@ -333,11 +340,10 @@ public final class ChangeTracker {
     /** Returns the newest version that no read can miss; null when it has been told. */
     private @Nullable Version news(Key key, KeyReports known) {
         CacheSettings cache = settings.getToClear(ClearMark.cacheOf(key.cache()));
-        Ring ring = rings.get();
-        if (cache == null || ring == null) {
+        if (cache == null) {
             return null;
         }
-        ReplicaPlan plan = plan(ring, ring.partitionOf(key.slot()), cache.replicas());
+        ReplicaPlan plan = known.plan;
         QuorumRule read = plan.requirement(isForFollowers ? Level.QUORUM : cache.readLevel());
         Version news = null;
         for (int i = 0; i < known.size(); i++) {
@@ -356,20 +362,18 @@ public final class ChangeTracker {
         int places = 0;
         for (int place = 0; place < plan.size(); place++) {
             NodeId owner = plan.owners.get(place);
-            if (!known.holds(owner, version) && (!isOpen || streams.containsKey(new Source(owner, 0)))) {
+            if (!known.holds(owner, version) && (!isOpen || streams.hearsAnyOf(owner))) {
                 places |= 1 << place;
             }
         }
         return places;
     }
 
-    private ReplicaPlan plan(Ring ring, int partition, int replicas) {
-        if (plannedEpoch != ring.epoch()) {
-            plannedEpoch = ring.epoch();
-            plans.clear();
+    private ReplicaPlan plan(Ring ring, Key key, int replicas) {
+        if (plans == null || plans.ring.epoch() != ring.epoch()) {
+            plans = new SharedPlans(ring, self);
         }
-        return plans.computeIfAbsent(
-                new PlanKey(partition, replicas), key -> new ReplicaPlan(ring, partition, replicas, self));
+        return plans.of(key.slot(), replicas);
     }
 
     /**
@@ -391,8 +395,8 @@ public final class ChangeTracker {
                 listener.cleared(ClearMark.cacheOf(write.key().cache()));
                 continue;
             }
-            KeyReports known = reportsOf(write.key());
-            if (known.isNews(write.version()) && !mayBeMissed(write)) {
+            KeyReports known = reportsOf(write.key(), clock.monotonicNanos());
+            if (known != null && known.isNews(write.version()) && !mayBeMissed(write)) {
                 known.told = write.version();
                 told.add(new Change(write.key(), write.version()));
             }
@@ -407,7 +411,7 @@ public final class ChangeTracker {
         if (cache == null || ring == null || !caches.contains(cache.name())) {
             return true;
         }
-        ReplicaPlan plan = plan(ring, ring.partitionOf(write.key().slot()), cache.replicas());
+        ReplicaPlan plan = plan(ring, write.key(), cache.replicas());
         return plan.lists.length > 1
                 || plan.size() - write.owners()
                         >= plan.requirement(cache.readLevel()).requiredOwners();
@@ -429,7 +433,7 @@ public final class ChangeTracker {
         if (!isOpen && now - beganNanos > OPENING.toNanos()) {
             opened();
         }
-        if (streams.values().removeIf(stream -> now - stream.heardNanos > SILENCE.toNanos()) && isOpen) {
+        if (streams.forgetSilent(now - SILENCE.toNanos()) && isOpen) {
             lose();
         }
         settle(now);
@@ -453,6 +457,7 @@ public final class ChangeTracker {
                 break;
             }
             eldest.remove();
+            cellBytes -= known.cellBytes();
             Version newest = known.newestUntold();
             if (newest != null) {
                 settled.add(new Change(entry.getKey(), newest));

@@ -83,11 +83,11 @@ public final class DecisionPause implements CellObserver {
 
     @Override
     public void changed(Key key, @Nullable Cell former, Cell now) {
-        overwritten(key, now);
+        overwritten(key, now, true);
     }
 
     @Override
-    public void overwritten(Key key, Cell written) {
+    public void overwritten(Key key, Cell written, boolean isRead) {
         if (isUnbroken && isDecision(written)) {
             isUnbroken = false;
         }

@@ -115,14 +115,15 @@ public final class Expiries implements CellObserver {
 
     @Override
     public void changed(Key key, @Nullable Cell former, Cell now) {
-        if (wanted.contains(key.cache())) {
+        boolean expires = now instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
+        if ((expires || !dueOf.isEmpty()) && wanted.contains(key.cache())) {
             long nowMillis = environment.clock().wallMillis();
             note(key, now, nowMillis - TAKE_OVER_AFTER.toMillis(), nowMillis);
         }
     }
 
     @Override
-    public void overwritten(Key key, Cell written) {
+    public void overwritten(Key key, Cell written, boolean isRead) {
         changed(key, null, written);
     }
 

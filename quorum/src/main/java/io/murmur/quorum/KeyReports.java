@@ -1,17 +1,23 @@
 package io.murmur.quorum;
 
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
+import io.murmur.kernel.message.TrackingMessage.Held;
 import io.murmur.kernel.ring.NodeId;
 import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Versions of one key that its owners have reported lately to a {@link ChangeTracker}. There is one for each write of the last second, so it is small. */
+/** Versions of one key that its owners have reported lately to a {@link ChangeTracker}, and the newest cell that they have said they hold. There is one for each write of the last second, so it is small. */
 final class KeyReports {
 
     private static final int USUAL_OWNERS = 3;
 
     /** When the first report came, on the monotonic clock. */
     final long sinceNanos;
+
+    /** Its owners, by the ring of the last report. */
+    ReplicaPlan plan;
 
     /** The newest version that listeners have been told. */
     @Nullable
@@ -21,13 +27,49 @@ final class KeyReports {
     private Version[] versions = new Version[USUAL_OWNERS];
     private int size;
 
-    KeyReports(long sinceNanos) {
+    /** The cell that is said to be held: its version, its checksum, and itself once an owner has sent it. */
+    private @Nullable Version heldVersion;
+
+    private int heldChecksum;
+    private @Nullable Cell cell;
+    private long heldIn;
+
+    /** Owners whose last word is that they hold it, by their places in here. */
+    private int holders;
+
+    KeyReports(long sinceNanos, ReplicaPlan plan) {
         this.sinceNanos = sinceNanos;
+        this.plan = plan;
     }
 
-    /** Notes an owner's report, unless that owner has reported a newer version. */
-    void add(NodeId owner, Version version) {
+    /**
+     * Notes an owner's report.
+     *
+     * @param held null where it has not said that it holds this version, or that is not to count
+     * @param report its number among all that the tracker has taken
+     */
+    void add(NodeId owner, Version version, @Nullable Held held, long report) {
         int place = placeOf(owner);
+        addVersion(place, owner, version);
+        holders &= ~(1 << place);
+        if (held == null || place >= Integer.SIZE) {
+            return;
+        }
+        if (heldVersion == null || version.isAfter(heldVersion)) {
+            heldVersion = versions[place].equals(version) ? versions[place] : version;
+            heldChecksum = held.checksum();
+            heldIn = report;
+            cell = null;
+            holders = 0;
+        }
+        if (version.equals(heldVersion) && held.checksum() == heldChecksum) {
+            holders |= 1 << place;
+            cell = cell == null ? held.cell() : cell;
+        }
+    }
+
+    /** Keeps each owner's newest. */
+    private void addVersion(int place, NodeId owner, Version version) {
         if (place == owners.length) {
             owners = Arrays.copyOf(owners, 2 * size);
             versions = Arrays.copyOf(versions, 2 * size);
@@ -80,5 +122,32 @@ final class KeyReports {
             }
         }
         return newest;
+    }
+
+    /** Returns the cell that is said to be held; null when no owner has sent it. */
+    @Nullable
+    Cell cell() {
+        return cell;
+    }
+
+    /** Returns about how many bytes of memory that takes. */
+    int cellBytes() {
+        return cell == null ? 0 : cell.weightBytes();
+    }
+
+    /** Returns the number of the first report that said so. */
+    long heldIn() {
+        return heldIn;
+    }
+
+    /** Returns those of some nodes whose last word is that they hold the cell, by their places in the plan. */
+    int holdersAmong(Set<NodeId> nodes) {
+        int places = 0;
+        for (int left = holders; left != 0; left &= left - 1) {
+            NodeId holder = owners[Integer.numberOfTrailingZeros(left)];
+            int place = plan.placeOf(holder);
+            places |= place >= 0 && nodes.contains(holder) ? 1 << place : 0;
+        }
+        return places;
     }
 }

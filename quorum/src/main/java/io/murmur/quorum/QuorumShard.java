@@ -68,7 +68,7 @@ public final class QuorumShard {
         this.evictions = new Evictions(environment, settings, coordinator, replica);
         this.evictionSchedule =
                 new EvictionSchedule(environment, settings, evictions, coordinator.limits, counters, shares);
-        this.changeReporter = new ChangeReporter(environment, settings.shard(), settings.shards());
+        this.changeReporter = new ChangeReporter(environment, settings, replica);
         this.expiries = new Expiries(environment, settings, coordinator, changeReporter);
     }
 
@@ -189,8 +189,7 @@ public final class QuorumShard {
 
     /** Has a node be told of changes from now on. */
     public void track(NodeId from, TrackingMessage.Track track) {
-        changeReporter.receive(from, track);
-        if (track.withExpiries()) {
+        if (changeReporter.receive(from, track) && track.isForFollowers()) {
             expiries.cachesChanged();
         }
     }

@@ -40,7 +40,7 @@ final class ReplicaPlan {
     /** Places in the coordinator's own zone. */
     final int zoneMask;
 
-    private final Ring ring;
+    final Ring ring;
     /** Who may stand in for owners, nearest first; found when it is first asked for. */
     private @Nullable List<Member> standIns;
 

@@ -29,8 +29,8 @@
  *       others see it who wait; {@link io.murmur.quorum.DecisionPause} and {@link io.murmur.quorum.SavedValue}: how a backup has all of it or nothing.
  *   <li>{@link io.murmur.quorum.KeyLists}: which keys a cache has; {@link io.murmur.quorum.MergedHeads} (pure): what several owners say of
  *       that, written.
- *   <li>{@link io.murmur.quorum.ChangeReporter}: what an owner tells of changes; {@link io.murmur.quorum.ChangeTracker}: when others may count on that, by the {@link io.murmur.quorum.KeyReports} of each key; {@link
- *       io.murmur.quorum.ChangeJournal}: what is kept of it for followers.
+ *   <li>{@link io.murmur.quorum.ChangeReporter}: what an owner tells of changes; {@link io.murmur.quorum.ChangeTracker}: when others may count on that, by the {@link io.murmur.quorum.KeyReports} of each key,
+ *       the {@link io.murmur.quorum.ReportStreams} and {@link io.murmur.quorum.SharedPlans}; {@link io.murmur.quorum.ChangeJournal}: what is kept of it for followers; {@link io.murmur.quorum.ReportedReads}: their values.
  *   <li>{@link io.murmur.quorum.ClearResult}: what became of clearing a cache, which is a write of one mark for each partition.
  *   <li>{@link io.murmur.quorum.EvictionSchedule}: when a {@link io.murmur.quorum.BoundedCache} is past its share of a budget ({@link io.murmur.quorum.BudgetShares}), by a
  *       {@link io.murmur.quorum.ShardSample} of {@link io.murmur.quorum.CacheSample}s; {@link

@@ -3,13 +3,19 @@ package io.murmur.quorum;
 import static io.murmur.quorum.Bench.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.feed.FollowerGroup;
 import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply.ChangedKeys;
+import io.murmur.kernel.message.ClientReply.Value;
+import io.murmur.kernel.message.ClientRequest.GetChanges;
 import io.murmur.kernel.message.TrackingMessage.Change;
+import io.murmur.quorum.ReportedReads.Values;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,8 +39,12 @@ class ChangeJournalTest {
 
     /** As a follower goes on. */
     private ChangedKeys ask() {
-        last = journal.since(last.journal(), last.number(), 10);
+        last = since(last.journal(), last.number(), 10);
         return last;
+    }
+
+    private ChangedKeys since(long id, long number, int most) {
+        return journal.answer(new GetChanges(1, 1, 1, "cache", id, number, most), Values.NONE);
     }
 
     private void change(Key... keys) {
@@ -60,7 +70,7 @@ class ChangeJournalTest {
         ask();
         change(B);
 
-        assertThat(journal.since(before.journal(), before.number(), 10).keys()).containsExactly(A, B);
+        assertThat(since(before.journal(), before.number(), 10).keys()).containsExactly(A, B);
     }
 
     @Test
@@ -93,9 +103,8 @@ class ChangeJournalTest {
             change(Key.of("cache", "key-" + i));
         }
 
-        assertThat(journal.since(before.journal(), before.number(), 10).isWhole())
-                .isFalse();
-        assertThat(journal.since(before.journal(), before.number() + 1, 10).keys())
+        assertThat(since(before.journal(), before.number(), 10).isWhole()).isFalse();
+        assertThat(since(before.journal(), before.number() + 1, 10).keys())
                 .hasSize(10)
                 .first()
                 .isEqualTo(Key.of("cache", "key-1"));
@@ -116,7 +125,7 @@ class ChangeJournalTest {
 
         change(A);
 
-        assertThat(journal.since(last.journal(), end, 10).keys()).containsExactly(A);
+        assertThat(since(last.journal(), end, 10).keys()).containsExactly(A);
     }
 
     /** What is not told yet has not been missed only up to when it was heard of. */
@@ -128,7 +137,7 @@ class ChangeJournalTest {
         time.pass(Duration.ofMinutes(30));
         journal.hearsAll();
 
-        assertThat(journal.since(last.journal(), last.number(), 1).toldUntilMillis())
+        assertThat(since(last.journal(), last.number(), 1).toldUntilMillis())
                 .isEqualTo(heardMillis - ChangePosition.LONGEST_WAY.toMillis());
         assertThat(ask().toldUntilMillis())
                 .isEqualTo(time.clock(0).wallMillis() - ChangePosition.LONGEST_WAY.toMillis());
@@ -150,5 +159,44 @@ class ChangeJournalTest {
         change(A);
 
         assertThat(ask().keys()).containsExactly(A);
+    }
+
+    @Test
+    void aMemberIsToldOfTheKeysOfItsSharesAndOfClears() {
+        assertThat(FollowerGroup.shareOf(A)).isNotEqualTo(FollowerGroup.shareOf(B));
+        change(A, B);
+        journal.cleared("cache");
+        GetChanges asked = new GetChanges(
+                1, 1, 1, "cache", last.journal(), last.number(), 10, 1 << FollowerGroup.shareOf(B), false);
+        ChangedKeys told = journal.answer(asked, Values.NONE);
+        assertThat(told.keys()).hasSize(2).startsWith(B).last().matches(ClearMark::isKey);
+        assertThat(told.number()).isEqualTo(last.number() + 3);
+    }
+
+    @Test
+    void anAnswerEndsWhenItsValuesFillIt() {
+        change(A, B);
+        Cell.Live large = new Cell.Live(Bench.version(1, SECOND), Cell.NEVER, new byte[1 << 20]);
+        Optional<Value> value = Optional.of(new Value(large, large.version(), 2));
+        ChangedKeys told =
+                journal.answer(new GetChanges(1, 1, 1, "cache", last.journal(), last.number(), 10), key -> value);
+        assertThat(told.keys()).containsExactly(A);
+        assertThat(told.values()).containsExactly(value);
+        assertThat(since(told.journal(), told.number(), 10).keys()).containsExactly(B);
+    }
+
+    @Test
+    void onlyTheKeysOfOneAnswerCountAsRecentAndOnlyForASecond() {
+        GetChanges ofOne = new GetChanges(1, 1, 1, "cache", last.journal(), last.number(), 1);
+        GetChanges ofTen = new GetChanges(1, 1, 1, "cache", last.journal(), last.number(), 10);
+        assertThat(journal.recentKeysFor(ofTen)).isZero();
+        change(A);
+        assertThat(journal.recentKeysFor(ofOne)).isOne();
+
+        time.pass(ChangeTracker.SETTLING);
+        change(B);
+
+        assertThat(journal.recentKeysFor(ofOne)).isZero();
+        assertThat(journal.recentKeysFor(ofTen)).isEqualTo(2);
     }
 }

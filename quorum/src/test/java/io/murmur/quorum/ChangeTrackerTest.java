@@ -83,7 +83,8 @@ class ChangeTrackerTest {
                         1,
                         number,
                         List.of(changes),
-                        List.of()));
+                        List.of(),
+                        new TrackingMessage.AsOf(0, 0, List.of())));
     }
 
     private void report(NodeId owner, Key key, Version version) {

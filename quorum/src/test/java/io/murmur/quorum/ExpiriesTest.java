@@ -188,7 +188,7 @@ class ExpiriesTest {
     void aFollowerHearsOfItInAnyCacheOnceItHasExpiredByAllClocks() {
         Bench plain = new Bench();
         plain.adopt(plain.ring);
-        plain.shard.track(SECOND, new TrackingMessage.Track(1, List.of("cache"), true));
+        plain.shard.track(SECOND, new TrackingMessage.Track(1, List.of("cache"), true, 1));
         Key key = IntStream.range(0, 10_000)
                 .mapToObj(number -> Key.of("cache", "key-" + number))
                 .filter(one -> plain.ring

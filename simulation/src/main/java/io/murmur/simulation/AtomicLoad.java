@@ -79,7 +79,7 @@ final class AtomicLoad implements Load {
         for (int number = 1; number <= clientCount; number++) {
             start("client-" + number, new Calls(number, calls / clientCount, place.world().stream()));
         }
-        followers.addAll(Follower.startAll(place, keys));
+        followers.addAll(Follower.startAll(place, keys, read -> {}));
     }
 
     @Override

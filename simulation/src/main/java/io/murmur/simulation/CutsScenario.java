@@ -101,7 +101,7 @@ public final class CutsScenario {
             world.run(TO_KNOW_ONE_ANOTHER);
             List<NodeId> nodes = List.copyOf(members.keySet());
             NodeId node = nodes.get(random.nextInt(nodes.size()));
-            List<Follower> followers = isFollowed ? Follower.startAll(world, () -> nodes, false, KEYS) : List.of();
+            List<Follower> followers = isFollowed ? Follower.startAll(world, nodes, KEYS) : List.of();
             for (int i = 0; i < cuts; i++) {
                 cutOff(node);
                 world.run(TO_SERVE_AGAIN);

@@ -16,13 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Client that follows every change to a cache, by way of one node while that answers, and then of another. It must never be told of an older version of a key after a newer one, and when all has
- * come to rest it must know of each key what the cluster holds.
+ * come to rest it must know of each key what the cluster holds. A value that comes with its key is noted as a read at QUORUM, and so is checked as all reads are.
  */
 final class Follower {
 
@@ -44,6 +45,7 @@ final class Follower {
     private final Supplier<List<NodeId>> nodes;
     private final RandomGenerator random;
     private final boolean areValuesEvicted;
+    private final Consumer<Operation> reads;
     private final Map<Key, ClientReply.Value> told = new HashMap<>();
     private final List<Violation> violations = new ArrayList<>();
     private ChangePosition position;
@@ -55,6 +57,7 @@ final class Follower {
     private @Nullable NodeId node;
     private @Nullable Timer patience;
     private long lastId;
+    private long askedNanos;
     private boolean isCaughtUp;
     private boolean isComparing;
     private boolean isOver;
@@ -65,8 +68,10 @@ final class Follower {
             boolean areValuesEvicted,
             NodeId id,
             String cache,
-            List<Key> keys) {
+            List<Key> keys,
+            Consumer<Operation> reads) {
         this.world = world;
+        this.reads = reads;
         this.random = world.stream();
         this.environment = world.addClient(id, "follower of " + cache, this::receive);
         this.cache = cache;
@@ -77,19 +82,27 @@ final class Follower {
     }
 
     /** Starts one for each cache, in a run that has followers. */
-    static List<Follower> startAll(Load.Place place, List<Key> keys) {
+    static List<Follower> startAll(Load.Place place, List<Key> keys, Consumer<Operation> reads) {
         return place.settings().areChangesFollowed()
-                ? startAll(place.world(), place.coordinators(), place.settings().areValuesEvicted(), keys)
+                ? startAll(place.world(), place.coordinators(), place.settings().areValuesEvicted(), keys, reads)
                 : List.of();
     }
 
     /** Starts one for each cache. */
-    static List<Follower> startAll(
-            World world, Supplier<List<NodeId>> nodes, boolean areValuesEvicted, List<Key> keys) {
+    static List<Follower> startAll(World world, List<NodeId> nodes, List<Key> keys) {
+        return startAll(world, () -> nodes, false, keys, read -> {});
+    }
+
+    private static List<Follower> startAll(
+            World world,
+            Supplier<List<NodeId>> nodes,
+            boolean areValuesEvicted,
+            List<Key> keys,
+            Consumer<Operation> reads) {
         List<Follower> all = new ArrayList<>();
         for (String cache : new TreeSet<>(ClusterScenario.CACHES.keySet())) {
             NodeId id = Topology.idOf("=", all.size() + 1);
-            Follower follower = new Follower(world, nodes, areValuesEvicted, id, cache, keys);
+            Follower follower = new Follower(world, nodes, areValuesEvicted, id, cache, keys, reads);
             follower.environment.timers().after(PAUSE, follower::ask);
             all.add(follower);
         }
@@ -103,6 +116,7 @@ final class Follower {
         List<NodeId> all = nodes.get();
         NodeId asked = node == null || !all.contains(node) ? all.get(random.nextInt(all.size())) : node;
         node = asked;
+        askedNanos = world.nowNanos();
         lastId++;
         long deadlineNanos = environment.clock().monotonicNanos() + PATIENCE.toNanos();
         environment
@@ -110,7 +124,13 @@ final class Follower {
                 .send(
                         asked,
                         unread.isEmpty()
-                                ? position.request(lastId, world.ringEpoch(), deadlineNanos, cache, MOST_KEYS)
+                                ? position.request(
+                                        lastId,
+                                        world.ringEpoch(),
+                                        deadlineNanos,
+                                        cache,
+                                        MOST_KEYS,
+                                        ClientRequest.GetChanges.ALL_SHARES)
                                 : new ClientRequest.GetAll(
                                         lastId, world.ringEpoch(), deadlineNanos, unread, Level.QUORUM, false));
         patience = environment.timers().after(PATIENCE, this::askAnother);
@@ -132,12 +152,12 @@ final class Follower {
         } else if (((ClientReply.One) message).result() instanceof ClientReply.Failed) {
             node = null;
         } else if (!isComparing) {
-            take(((ClientReply.One) message).result());
+            take(from, ((ClientReply.One) message).result());
         }
         environment.timers().after(unread.isEmpty() && isCaughtUp ? PAUSE : Duration.ZERO, this::ask);
     }
 
-    private void take(ClientReply.Result result) {
+    private void take(NodeId from, ClientReply.Result result) {
         ChangePosition.Step step = position.take(result);
         if (step.isAnew()) {
             world.count("followers that began anew");
@@ -148,7 +168,26 @@ final class Follower {
                 && changed.journal() != 0
                 && changed.isWhole()
                 && changed.keys().isEmpty();
-        unread = step.keys().stream().distinct().toList();
+        unread = new ArrayList<>();
+        for (Key key : step.keys().stream().distinct().toList()) {
+            ClientReply.Value value = step.values().get(key);
+            if (value == null) {
+                unread.add(key);
+            } else {
+                world.count("changes told with their values");
+                take(key, value);
+                reads.accept(new Operation(
+                        "follower",
+                        from,
+                        key,
+                        Level.QUORUM,
+                        false,
+                        new Operation.Get(),
+                        askedNanos,
+                        world.nowNanos(),
+                        SimulatedClient.read(value)));
+            }
+        }
         next = step.next();
         goOnIfRead();
     }

@@ -68,7 +68,7 @@ public final class HealingScenario {
         world.note("world", "seed " + seed + ": " + scenario);
         world.startAll();
         world.run(Duration.ofSeconds(1));
-        List<Follower> followers = isFollowed ? Follower.startAll(world, () -> nodes, false, KEYS) : List.of();
+        List<Follower> followers = isFollowed ? Follower.startAll(world, nodes, KEYS) : List.of();
         write(nodes, "before");
         if (random.nextBoolean()) {
             world.kill(absentee);

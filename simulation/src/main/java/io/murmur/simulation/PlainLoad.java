@@ -68,7 +68,7 @@ final class PlainLoad implements Load {
             keptReads = new KeptReads(world, workload.keys(), place.coordinators(), history, world.stream());
             keptReads.start();
         }
-        followers.addAll(Follower.startAll(place, workload.keys()));
+        followers.addAll(Follower.startAll(place, workload.keys(), history::add));
     }
 
     private void startCrowd() {

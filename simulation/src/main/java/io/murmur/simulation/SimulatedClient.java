@@ -195,7 +195,7 @@ final class SimulatedClient {
 
     private Result result(ClientReply.Result result) {
         return switch (result) {
-            case ClientReply.Value value -> new Read(text(value.cell()), value.seen());
+            case ClientReply.Value value -> read(value);
             case ClientReply.Written written -> new Written(written.version(), written.standIns());
             case ClientReply.Changed ignored -> throw new IllegalStateException("nobody asks");
             case ClientReply.Keys ignored -> throw new IllegalStateException("nobody asks");
@@ -207,8 +207,10 @@ final class SimulatedClient {
         };
     }
 
-    private static @Nullable String text(Cell.@Nullable Live cell) {
-        return cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8);
+    /** Returns what the history has of a read's answer. */
+    static Read read(ClientReply.Value value) {
+        Cell.Live cell = value.cell();
+        return new Read(cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8), value.seen());
     }
 
     private void complete(SimulatedCall call, List<Result> results) {

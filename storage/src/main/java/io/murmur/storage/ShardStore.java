@@ -330,10 +330,17 @@ final class ShardStore implements Storage {
                 ? tables.suspects(key, WholeCells.leastTimestamp(observer == null ? merged : former))
                 : List.of();
         scans.hasChanged(key);
-        if (observer != null) {
-            tell(observer, key, suspects.isEmpty(), former, merged);
+        boolean isGreatest = WholeCells.noneReaches(suspects, WholeCells.leastTimestamp(merged));
+        if (observer != null && (former == null || Cell.compare(former, merged) < 0)) {
+            boolean isSound = !slotMetadata.isDamaged(key.slot());
+            if (isSound && suspects.isEmpty()) {
+                visibility.tell(observer, key, former, merged);
+            } else {
+                // No table is asked what was held: that would take a read for each write.
+                observer.overwritten(key, merged, isSound && isGreatest && !visibility.isHidden(key, merged));
+            }
         }
-        if (WholeCells.noneReaches(suspects, WholeCells.leastTimestamp(merged))) {
+        if (isGreatest) {
             cells.makeHot(key, merged);
             if (whole != null && clears.hides(key, whole)) {
                 cells.rowCache().setUses(Uses.Used.never(key));
@@ -360,29 +367,6 @@ final class ShardStore implements Storage {
     /** What is past the purge boundary, or has been cleared, is not held; what stands for it is as great. */
     private WriteOutcome held(Key key, Cell whole) {
         return new WriteOutcome.Held(visibility.shown(key, whole));
-    }
-
-    /**
-     * A cell that memory held before is what was held, unless a table may know a greater one. None is asked: that would take a read of a
-     * table for each write.
-     *
-     * @param isWhole whether none may
-     */
-    private void tell(CellObserver told, Key key, boolean isWhole, @Nullable Cell former, Cell now) {
-        if (former != null && Cell.compare(former, now) >= 0) {
-            return;
-        }
-        if (isWhole) {
-            Cell seen = former == null || visibility.isHidden(key, former) ? null : former;
-            if (!visibility.isHidden(key, now)) {
-                told.changed(key, seen, now);
-            } else if (seen != null) {
-                // The purge boundary has been raised while a deletion was on its way.
-                told.changed(key.slot(), key.slot());
-            }
-        } else {
-            told.overwritten(key, now);
-        }
     }
 
     // ---- flushes

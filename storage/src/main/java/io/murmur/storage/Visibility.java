@@ -1,10 +1,12 @@
 package io.murmur.storage;
 
+import io.murmur.kernel.CellObserver;
 import io.murmur.kernel.PurgeBoundaries;
 import io.murmur.kernel.Storage.ReadOutcome;
 import io.murmur.kernel.Storage.WriteOutcome;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rules of what is seen of a shard's cells: nothing of what is past its slot's purge boundary, or has been cleared, though it is here until a compaction
@@ -66,5 +68,16 @@ final class Visibility {
                 yield new WriteOutcome.Held(shown(key, whole), mayBeLater);
             }
         };
+    }
+
+    /** Tells an observer what is seen of a change from one merge of all there is for a key to a greater one. */
+    void tell(CellObserver observer, Key key, @Nullable Cell former, Cell now) {
+        Cell seen = former == null || isHidden(key, former) ? null : former;
+        if (!isHidden(key, now)) {
+            observer.changed(key, seen, now);
+        } else if (seen != null) {
+            // The purge boundary has been raised while a deletion was on its way.
+            observer.changed(key.slot(), key.slot());
+        }
     }
 }

@@ -286,7 +286,7 @@ class DamageTest {
             public void changed(Key key, @Nullable Cell former, Cell now) {}
 
             @Override
-            public void overwritten(Key key, Cell written) {}
+            public void overwritten(Key key, Cell written, boolean isRead) {}
 
             @Override
             public void changed(int firstSlot, int lastSlot) {

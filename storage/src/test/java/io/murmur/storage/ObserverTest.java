@@ -47,9 +47,14 @@ class ObserverTest {
         }
 
         @Override
-        public void overwritten(Key key, Cell written) {
+        public void overwritten(Key key, Cell written, boolean isRead) {
             overwrites++;
-            unknown.add(key);
+            if (isRead) {
+                unknown.remove(key);
+                cells.put(key, written);
+            } else {
+                unknown.add(key);
+            }
         }
 
         @Override

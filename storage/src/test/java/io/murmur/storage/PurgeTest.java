@@ -298,7 +298,7 @@ class PurgeTest {
             }
 
             @Override
-            public void overwritten(Key key, Cell written) {
+            public void overwritten(Key key, Cell written, boolean isRead) {
                 told.add("overwritten");
             }
 

@@ -5,6 +5,7 @@ import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -16,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Long messages that wait to leave on one connection, one after another and each part by part, so that short ones need not wait behind them. What
- * concerns a key of a message in here waits in here as well: a read must not overtake the write that was sent before it (decision 0025).
+ * concerns a key of a message in here waits in here as well: a read must not overtake the write that was sent before it (decision 0025). Reports of changes keep their order too: one that is overtaken would count as lost.
  */
 final class LongMessages {
 
     /** So long is a part at most. */
     private static final int PART_BYTES = 256 << 10;
+
+    /** What all reports of changes concern. */
+    private static final List<Key> OF_REPORTS = List.of(Key.of("reports", ""));
 
     /** Some bytes that leave in a row. */
     record Piece(byte[] bytes, int from, int length) {
@@ -91,7 +95,7 @@ final class LongMessages {
         if (message instanceof ClientRequest.PutAll all) {
             return all.entries().stream().map(ClientRequest.Entry::key).toList();
         }
-        return List.of();
+        return message instanceof TrackingMessage.Changes ? OF_REPORTS : List.of();
     }
 
     /** Returns whether a frame has to leave in parts. */

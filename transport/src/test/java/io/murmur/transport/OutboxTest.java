@@ -11,6 +11,7 @@ import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
@@ -158,6 +159,22 @@ class OutboxTest {
         assertThat(waiting.holdsBack(reads)).isFalse();
         waiting.add(write("long", 1), frame);
         assertThat(waiting.holdsBack(reads)).isTrue();
+    }
+
+    /** Else its node would take the long one for lost, and have its followers look through the cache. */
+    @Test
+    void aReportOfChangesWaitsForALongOneBeforeIt() {
+        Message report = new TrackingMessage.Changes(
+                1, 1, 0, 1, 0, List.of(), List.of(), new TrackingMessage.AsOf(1, 1, List.of()));
+        LongMessages waiting = new LongMessages();
+        WireWriter frame = new WireWriter();
+        frame.writeLong(0);
+        frame.writeLong(0);
+
+        waiting.add(write("other", 1), frame);
+        assertThat(waiting.holdsBack(report)).isFalse();
+        waiting.add(report, frame);
+        assertThat(waiting.holdsBack(report)).isTrue();
     }
 
     private static Key key(String text) {

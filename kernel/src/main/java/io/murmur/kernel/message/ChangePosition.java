@@ -9,7 +9,9 @@ import io.murmur.kernel.message.ClientReply.Keys;
 import io.murmur.kernel.ring.Slots;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower reads a node's journal of changed keys ({@link ClientRequest.GetChanges}). When that journal is lost, with its node or because the node may have missed something, it
  * looks through the cache for what has changed since ({@link ClientRequest.GetKeys}), and then goes on with the journal of another node that had begun before. So it is told
- * of some keys again, and misses none. Each key is then read at QUORUM: no read finds less than the one before it.
+ * of some keys again, and misses none. Each key is then read at QUORUM, unless the node has done that already: no read finds less than the one before it.
  *
  * <p>Of keys that were deleted the cluster knows for some hours. Who comes back later is told to begin anew: to forget all, since every key that holds a value follows. So is who
  * follows a cache that is cleared, since nobody knows which keys it had. A {@link ClearMark}'s key among those that have changed says which of the two it is.
@@ -74,9 +76,15 @@ public record ChangePosition(
      *
      * @param restart why it is to forget all that it was told before; null when it goes on
      * @param keys that have changed, each perhaps more than once, to be read at QUORUM
+     * @param values of those that have been read so; to be told before any later read of their keys, or not at all
      * @param next its position once it has dealt with them
      */
-    public record Step(@Nullable Restart restart, List<Key> keys, ChangePosition next) {
+    public record Step(
+            @Nullable Restart restart, List<Key> keys, Map<Key, ClientReply.Value> values, ChangePosition next) {
+
+        Step(@Nullable Restart restart, List<Key> keys, ChangePosition next) {
+            this(restart, keys, Map.of(), next);
+        }
 
         /** Returns whether the follower starts over. */
         public boolean isAnew() {
@@ -92,12 +100,16 @@ public record ChangePosition(
         }
     }
 
-    /** Returns what is to be asked next. */
-    public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int most) {
+    /**
+     * Returns what is to be asked next.
+     *
+     * @param shares as {@link ClientRequest.GetChanges} has them; keys of others may be told all the same
+     */
+    public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int most, int shares) {
         return isLookingThrough()
                 ? new ClientRequest.GetKeys(
                         id, epoch, deadlineNanos, cache, slot, after, most, Level.QUORUM, sinceMillis)
-                : new ClientRequest.GetChanges(id, epoch, deadlineNanos, cache, journal, number, most);
+                : new ClientRequest.GetChanges(id, epoch, deadlineNanos, cache, journal, number, most, shares, false);
     }
 
     /** Returns whether it has to look through the cache, and more will follow at once. */
@@ -139,7 +151,9 @@ public record ChangePosition(
         }
         ChangePosition there = reading(changed.journal(), changed.number(), changed.toldUntilMillis());
         if (changed.isWhole()) {
-            return isCleared(changed.keys()) ? anew(Restart.CLEARED, there) : new Step(null, changed.keys(), there);
+            return isCleared(changed.keys())
+                    ? anew(Restart.CLEARED, there)
+                    : new Step(null, changed.keys(), values(changed), there);
         }
         if (toldUntilMillis == FROM_NOW) {
             return new Step(null, List.of(), there);
@@ -150,6 +164,15 @@ public record ChangePosition(
         return toldUntilMillis == 0
                 ? anew(Restart.NEW, there)
                 : new Step(null, List.of(), there.lookingThrough(toldUntilMillis));
+    }
+
+    private static Map<Key, ClientReply.Value> values(ChangedKeys changed) {
+        Map<Key, ClientReply.Value> values = new HashMap<>();
+        for (int place = 0; place < changed.keys().size(); place++) {
+            Key key = changed.keys().get(place);
+            changed.values().get(place).ifPresent(value -> values.put(key, value));
+        }
+        return values;
     }
 
     private Step take(Keys keys) {

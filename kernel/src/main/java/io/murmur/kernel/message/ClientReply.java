@@ -5,7 +5,9 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.Ring;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reply of a coordinator to a client. */
@@ -94,9 +96,22 @@ public sealed interface ClientReply extends Message.Reply {
      * @param toldUntilMillis who goes on with another journal has missed nothing that was written before, in milliseconds since the Unix epoch
      * @param isWhole false when this journal does not know what has changed since the place that was asked for: then it begins here, and there are no keys
      * @param keys each perhaps more than once; a {@link io.murmur.kernel.data.ClearMark}'s when the cache was cleared
+     * @param values one for each key: what a read at QUORUM has found since the request came; empty where the key is still to be read
      */
-    record ChangedKeys(long journal, long number, long toldUntilMillis, boolean isWhole, List<Key> keys)
-            implements Result {}
+    record ChangedKeys(
+            long journal,
+            long number,
+            long toldUntilMillis,
+            boolean isWhole,
+            List<Key> keys,
+            List<Optional<Value>> values)
+            implements Result {
+
+        /** One whose keys are all still to be read. */
+        public ChangedKeys(long journal, long number, long toldUntilMillis, boolean isWhole, List<Key> keys) {
+            this(journal, number, toldUntilMillis, isWhole, keys, Collections.nCopies(keys.size(), Optional.empty()));
+        }
+    }
 
     /** A call failed, in a named way. */
     record Failed(Failure failure) implements Result {}

@@ -258,6 +258,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param journal as the last answer had it; 0 to begin with
      * @param number as the last answer had it; 0 to begin with
      * @param most so many keys, 1 to {@link #MAX_BATCH}
+     * @param shares whose keys are wanted, a bit for each ({@link io.murmur.kernel.feed.FollowerGroup#shareOf})
      * @param refusesEviction whether it fails as a bad request when the cache may evict values that never expire
      */
     record GetChanges(
@@ -268,12 +269,16 @@ public sealed interface ClientRequest extends Message.Request {
             long journal,
             long number,
             int most,
+            int shares,
             boolean refusesEviction)
             implements ClientRequest {
 
-        /** Asks whatever the cache evicts. */
+        /** {@link #shares}: all keys are wanted. */
+        public static final int ALL_SHARES = -1;
+
+        /** Asks for all keys, whatever the cache evicts. */
         public GetChanges(long id, long epoch, long deadlineNanos, String cache, long journal, long number, int most) {
-            this(id, epoch, deadlineNanos, cache, journal, number, most, false);
+            this(id, epoch, deadlineNanos, cache, journal, number, most, ALL_SHARES, false);
         }
     }
 

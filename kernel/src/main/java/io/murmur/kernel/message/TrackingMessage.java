@@ -1,8 +1,10 @@
 package io.murmur.kernel.message;
 
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Message by which a node whose clients keep values, or follow a cache, learns from the owners that those have changed. */
 public sealed interface TrackingMessage extends Message {
@@ -12,9 +14,10 @@ public sealed interface TrackingMessage extends Message {
      *
      * @param id of what the sender tracks: another one when that has changed
      * @param caches their names, at most {@link #MAX_CACHES}
-     * @param withExpiries whether it is to report the keys whose values have expired as well
+     * @param isForFollowers whether it is to report as well what it holds of each key, and which values have expired
+     * @param question number of this message among its sender's, from 1
      */
-    record Track(long id, List<String> caches, boolean withExpiries) implements TrackingMessage {}
+    record Track(long id, List<String> caches, boolean isForFollowers, long question) implements TrackingMessage {}
 
     /** In one {@link Track}. */
     int MAX_CACHES = 1 << 12;
@@ -30,12 +33,50 @@ public sealed interface TrackingMessage extends Message {
      * @param changes at most {@link #MAX_CHANGES}
      * @param expired keys whose values have expired, at most as many; of each key one owner reports it
      */
-    record Changes(long id, long stream, int shard, int shards, long number, List<Change> changes, List<Key> expired)
+    record Changes(
+            long id,
+            long stream,
+            int shard,
+            int shards,
+            long number,
+            List<Change> changes,
+            List<Key> expired,
+            AsOf asOf)
             implements TrackingMessage {}
 
     /** In one {@link Changes}. */
     int MAX_CHANGES = 1 << 10;
 
-    /** Key, and the version of the cell that it holds now. */
-    record Change(Key key, Version version) {}
+    /**
+     * Moment at which a report was made: the owner held then what it had last reported to hold of each key.
+     *
+     * @param question the greatest number of a {@link Track} that had come
+     * @param epoch of the owner's ring
+     * @param doubted slots in which that may not be so of what was reported until now, as after a clear; at most {@link #MAX_CHANGES}
+     */
+    record AsOf(long question, long epoch, List<SlotRange> doubted) {}
+
+    /** Slots {@code first..last}. */
+    record SlotRange(int first, int last) {}
+
+    /**
+     * Key, and the version of a cell that an owner has taken.
+     *
+     * @param held null unless a follower is told, and a read would be answered with just this cell
+     */
+    record Change(Key key, Version version, @Nullable Held held) {
+
+        /** One that does not say what is held. */
+        public Change(Key key, Version version) {
+            this(key, version, null);
+        }
+    }
+
+    /**
+     * Cell that an owner holds.
+     *
+     * @param checksum as its {@link io.murmur.kernel.data.Digest} has it
+     * @param cell itself from one of the owners; null from the others
+     */
+    record Held(int checksum, @Nullable Cell cell) {}
 }

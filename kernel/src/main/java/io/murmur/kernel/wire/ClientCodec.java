@@ -9,6 +9,7 @@ import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.ring.Slots;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Codec of clients' requests and their replies. */
 final class ClientCodec {
@@ -120,6 +121,7 @@ final class ClientCodec {
             out.writeLong(m.journal());
             out.writeVarint(m.number());
             out.writeCount(m.most(), ClientRequest.MAX_BATCH);
+            out.writeInt(m.shares());
             FieldCodec.writeBoolean(out, m.refusesEviction());
         } else if (request instanceof ClientRequest.Change m) {
             header.writeRequest(out, CHANGE, m);
@@ -240,6 +242,7 @@ final class ClientCodec {
                         in.readLong(),
                         in.readVarint(),
                         in.readCount(ClientRequest.MAX_BATCH),
+                        in.readInt(),
                         in.readBoolean());
             case CHANGE ->
                 new ClientRequest.Change(
@@ -282,11 +285,7 @@ final class ClientCodec {
     private static void writeResult(WireWriter out, ClientReply.Result result) {
         if (result instanceof ClientReply.Value value) {
             out.writeByte(VALUE);
-            CellCodec.writeCell(out, value.cell());
-            if (value.cell() == null) {
-                FieldCodec.writeOptionalVersion(out, value.seen());
-            }
-            out.writeCount(value.answered(), FieldCodec.MAX_OWNERS);
+            writeValue(out, value);
         } else if (result instanceof ClientReply.Written written) {
             out.writeByte(WRITTEN);
             CellCodec.writeVersion(out, written.version());
@@ -310,12 +309,37 @@ final class ClientCodec {
             FieldCodec.writeBoolean(out, changed.isWhole());
             out.writeCount(changed.keys().size(), ClientRequest.MAX_BATCH);
             changed.keys().forEach(key -> CellCodec.writeKey(out, key));
+            for (Optional<ClientReply.Value> value : changed.values()) {
+                FieldCodec.writeBoolean(out, value.isPresent());
+                value.ifPresent(present -> writeValue(out, present));
+            }
         } else if (result instanceof ClientReply.Failed failed) {
             out.writeByte(FAILED);
             FailureCodec.write(out, failed.failure());
         } else {
             throw new IllegalStateException("unexpected: " + result);
         }
+    }
+
+    private static void writeValue(WireWriter out, ClientReply.Value value) {
+        CellCodec.writeCell(out, value.cell());
+        if (value.cell() == null) {
+            FieldCodec.writeOptionalVersion(out, value.seen());
+        }
+        out.writeCount(value.answered(), FieldCodec.MAX_OWNERS);
+    }
+
+    private static ClientReply.ChangedKeys readChangedKeys(WireReader in) {
+        long journal = in.readLong();
+        long number = in.readVarint();
+        long toldUntilMillis = in.readVarint();
+        boolean isWhole = in.readBoolean();
+        List<Key> keys = FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey);
+        List<Optional<ClientReply.Value>> values = new ArrayList<>(keys.size());
+        while (values.size() < keys.size()) {
+            values.add(in.readBoolean() ? Optional.of(readValue(in)) : Optional.empty());
+        }
+        return new ClientReply.ChangedKeys(journal, number, toldUntilMillis, isWhole, keys, values);
     }
 
     private static ClientReply.Value readValue(WireReader in) {
@@ -345,13 +369,7 @@ final class ClientCodec {
                         FieldCodec.readList(in, SyncRequest.MAX_HEADS, CellCodec::readKey),
                         in.readCount(Slots.COUNT) - 1,
                         CellCodec.readOptionalKey(in));
-            case CHANGED_KEYS ->
-                new ClientReply.ChangedKeys(
-                        in.readLong(),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.readBoolean(),
-                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey));
+            case CHANGED_KEYS -> readChangedKeys(in);
             default -> throw new MalformedException("unknown kind of result: " + kind);
         };
     }

@@ -24,8 +24,8 @@ import java.util.zip.CRC32C;
  */
 public final class MessageCodec {
 
-    /** The newest protocol version this code speaks: 11 since many reads travel in one message. */
-    public static final int PROTOCOL = 11;
+    /** The newest protocol version this code speaks: 12 since followers are told of values. */
+    public static final int PROTOCOL = 12;
 
     /** Length and checksum. */
     public static final int HEADER_BYTES = 8;

@@ -1,9 +1,13 @@
 package io.murmur.kernel.wire;
 
 import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.message.TrackingMessage.AsOf;
 import io.murmur.kernel.message.TrackingMessage.Change;
 import io.murmur.kernel.message.TrackingMessage.Changes;
+import io.murmur.kernel.message.TrackingMessage.Held;
+import io.murmur.kernel.message.TrackingMessage.SlotRange;
 import io.murmur.kernel.message.TrackingMessage.Track;
+import io.murmur.kernel.ring.Slots;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +32,8 @@ final class TrackingCodec {
             out.writeLong(track.id());
             out.writeCount(track.caches().size(), TrackingMessage.MAX_CACHES);
             track.caches().forEach(cache -> CellCodec.writeCache(out, cache));
-            FieldCodec.writeBoolean(out, track.withExpiries());
+            FieldCodec.writeBoolean(out, track.isForFollowers());
+            out.writeVarint(track.question());
         } else if (message instanceof Changes changes) {
             out.writeByte(CHANGES);
             out.writeLong(changes.id());
@@ -37,12 +42,35 @@ final class TrackingCodec {
             out.writeCount(changes.shards(), MAX_SHARDS);
             out.writeVarint(changes.number());
             out.writeCount(changes.changes().size(), TrackingMessage.MAX_CHANGES);
-            for (Change change : changes.changes()) {
-                CellCodec.writeKey(out, change.key());
-                CellCodec.writeVersion(out, change.version());
+            if (changes.changes() instanceof PackedChanges packed) {
+                packed.writeTo(out);
+            } else {
+                changes.changes().forEach(change -> write(out, change));
             }
             out.writeCount(changes.expired().size(), TrackingMessage.MAX_CHANGES);
             changes.expired().forEach(key -> CellCodec.writeKey(out, key));
+            write(out, changes.asOf());
+        }
+    }
+
+    static void write(WireWriter out, Change change) {
+        CellCodec.writeKey(out, change.key());
+        CellCodec.writeVersion(out, change.version());
+        Held held = change.held();
+        FieldCodec.writeBoolean(out, held != null);
+        if (held != null) {
+            out.writeInt(held.checksum());
+            CellCodec.writeCell(out, held.cell());
+        }
+    }
+
+    private static void write(WireWriter out, AsOf asOf) {
+        out.writeVarint(asOf.question());
+        out.writeVarint(asOf.epoch());
+        out.writeCount(asOf.doubted().size(), TrackingMessage.MAX_CHANGES);
+        for (SlotRange slots : asOf.doubted()) {
+            out.writeCount(slots.first(), Slots.COUNT - 1);
+            out.writeCount(slots.last(), Slots.COUNT - 1);
         }
     }
 
@@ -54,24 +82,30 @@ final class TrackingCodec {
             for (int i = 0; i < count; i++) {
                 caches.add(CellCodec.readCache(in));
             }
-            return new Track(id, List.copyOf(caches), in.readBoolean());
-        }
-        long stream = in.readLong();
-        int shard = in.readCount(MAX_SHARDS);
-        int shards = in.readCount(MAX_SHARDS);
-        long number = in.readVarint();
-        int count = in.readCount(Math.min(TrackingMessage.MAX_CHANGES, in.remaining()));
-        List<Change> changes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            changes.add(new Change(CellCodec.readKey(in), CellCodec.readVersion(in)));
+            return new Track(id, List.copyOf(caches), in.readBoolean(), in.readVarint());
         }
         return new Changes(
                 id,
-                stream,
-                shard,
-                shards,
-                number,
-                List.copyOf(changes),
-                FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, CellCodec::readKey));
+                in.readLong(),
+                in.readCount(MAX_SHARDS),
+                in.readCount(MAX_SHARDS),
+                in.readVarint(),
+                FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, TrackingCodec::readChange),
+                FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, CellCodec::readKey),
+                new AsOf(
+                        in.readVarint(),
+                        in.readVarint(),
+                        FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, TrackingCodec::readSlots)));
+    }
+
+    static Change readChange(WireReader in) {
+        return new Change(
+                CellCodec.readKey(in),
+                CellCodec.readVersion(in),
+                in.readBoolean() ? new Held(in.readInt(), CellCodec.readOptionalCell(in)) : null);
+    }
+
+    private static SlotRange readSlots(WireReader in) {
+        return new SlotRange(in.readCount(Slots.COUNT - 1), in.readCount(Slots.COUNT - 1));
     }
 }

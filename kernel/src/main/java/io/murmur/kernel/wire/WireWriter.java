@@ -195,6 +195,13 @@ public final class WireWriter {
     }
 
     /** Whether a byte of UTF-8 belongs to the character that began before it. */
+    /** Writes all that another writer has, which shares nothing. */
+    void writeAll(WireWriter other) {
+        ensure(other.size);
+        System.arraycopy(other.bytes, 0, bytes, size, other.size);
+        size += other.size;
+    }
+
     private static boolean isContinuation(byte utf8) {
         return (utf8 & 0xC0) == 0x80;
     }

@@ -20,7 +20,7 @@
  *   <li>{@link io.murmur.kernel.wire.GossipCodec}: gossip, and how many bytes it takes.
  *   <li>{@link io.murmur.kernel.wire.MessageCodec}: frames. Each family of messages has a codec of its own: {@link
  *       io.murmur.kernel.wire.HandshakeCodec}, {@link io.murmur.kernel.wire.ClientCodec}, {@link io.murmur.kernel.wire.PeerCodec}, {@link
- *       io.murmur.kernel.wire.SyncCodec}, {@link io.murmur.kernel.wire.RingMessageCodec}.
+ *       io.murmur.kernel.wire.SyncCodec}, {@link io.murmur.kernel.wire.RingMessageCodec}, {@link io.murmur.kernel.wire.TrackingCodec} with its {@link io.murmur.kernel.wire.PackedChanges}.
  *   <li>{@link io.murmur.kernel.wire.HeaderCodec}, {@link io.murmur.kernel.wire.FieldCodec}, {@link io.murmur.kernel.wire.FailureCodec}, {@link
  *       io.murmur.kernel.wire.OperationCodec}, {@link io.murmur.kernel.wire.TraceCodec}: what messages of several families have.
  *   <li>{@link io.murmur.kernel.wire.MalformedException}: what reading throws, and all that it throws.

@@ -21,7 +21,7 @@ class ChangePositionTest {
     private static final ChangedKeys OTHER_JOURNAL = new ChangedKeys(8, 3, 9_000, false, List.of());
 
     private static ClientRequest next(ChangePosition position) {
-        return position.request(1, 1, 1, "sessions", 10);
+        return position.request(1, 1, 1, "sessions", 10, ClientRequest.GetChanges.ALL_SHARES);
     }
 
     private static ClientRequest lookingThroughSince(long millis) {

@@ -76,7 +76,7 @@ final class Messages {
                         .as(Publication::new));
         kinds.put(
                 TrackingMessage.Track.class,
-                Combinators.combine(longs(), keys().map(Key::cache).list().ofMaxSize(3), booleans())
+                Combinators.combine(longs(), keys().map(Key::cache).list().ofMaxSize(3), booleans(), millis())
                         .as(TrackingMessage.Track::new));
         kinds.put(
                 TrackingMessage.Changes.class,
@@ -86,11 +86,28 @@ final class Messages {
                                 Arbitraries.integers().between(0, 255),
                                 Arbitraries.integers().between(1, 256),
                                 Arbitraries.longs().greaterOrEqual(0),
-                                Combinators.combine(keys(), versions())
+                                Combinators.combine(
+                                                keys(),
+                                                versions(),
+                                                Combinators.combine(Arbitraries.integers(), cells().injectNull(0.5))
+                                                        .as(TrackingMessage.Held::new)
+                                                        .injectNull(0.3))
                                         .as(TrackingMessage.Change::new)
                                         .list()
                                         .ofMaxSize(4),
-                                keys().list().ofMaxSize(3))
+                                keys().list().ofMaxSize(3),
+                                Combinators.combine(
+                                                millis(),
+                                                millis(),
+                                                Combinators.combine(
+                                                                Arbitraries.integers()
+                                                                        .between(0, Slots.COUNT - 1),
+                                                                Arbitraries.integers()
+                                                                        .between(0, Slots.COUNT - 1))
+                                                        .as(TrackingMessage.SlotRange::new)
+                                                        .list()
+                                                        .ofMaxSize(3))
+                                        .as(TrackingMessage.AsOf::new))
                         .as(TrackingMessage.Changes::new));
         kinds.put(
                 Handshake.Hello.class,
@@ -191,14 +208,16 @@ final class Messages {
                 ClientRequest.GetChanges.class,
                 Combinators.combine(
                                 longs(),
-                                longs(),
                                 deadlines(),
                                 keys().map(Key::cache),
                                 longs(),
                                 millis(),
                                 Arbitraries.integers().between(1, ClientRequest.MAX_BATCH),
+                                Arbitraries.integers(),
                                 Arbitraries.of(false, true))
-                        .as(ClientRequest.GetChanges::new));
+                        .as((id, deadline, cache, journal, number, most, shares, refusesEviction) ->
+                                new ClientRequest.GetChanges(
+                                        id, ~id, deadline, cache, journal, number, most, shares, refusesEviction)));
         kinds.put(
                 ClientRequest.Change.class,
                 Combinators.combine(longs(), longs(), deadlines(), keys(), operations(), booleans(), origins())
@@ -781,8 +800,18 @@ final class Messages {
                         keys().injectNull(0.5))
                 .as(ClientReply.Keys::new);
         Arbitrary<ClientReply.Result> followed = Combinators.combine(
-                        longs(), millis(), millis(), booleans(), keys().list().ofMaxSize(4))
-                .as(ClientReply.ChangedKeys::new);
+                        longs(),
+                        millis(),
+                        millis(),
+                        booleans(),
+                        keys().list().ofMaxSize(4),
+                        Arbitraries.oneOf(found, nothing)
+                                .map(ClientReply.Value.class::cast)
+                                .optional(0.6)
+                                .list()
+                                .ofSize(4))
+                .as((journal, number, until, isWhole, keys, values) -> new ClientReply.ChangedKeys(
+                        journal, number, until, isWhole, keys, values.subList(0, keys.size())));
         return Arbitraries.oneOf(found, nothing, written, changed, listed, followed, failed);
     }
 

@@ -338,7 +338,9 @@ final class MurmurProcess implements SimulatedProcess {
                 this::hints,
                 this::slowSync,
                 true,
-                LONGEST_CALL);
+                LONGEST_CALL,
+                // Few keys change here; they come with their values all the same.
+                0);
     }
 
     private Membership.Settings membership() {

@@ -24,6 +24,7 @@ import io.murmur.kernel.message.RingMessage;
 import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.message.TrackingMessage.AsOf;
 import io.murmur.kernel.ring.ClusterId;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
@@ -104,7 +105,8 @@ enum PlantedBug {
                                     changed.number(),
                                     changed.toldUntilMillis(),
                                     true,
-                                    changed.keys()))
+                                    changed.keys(),
+                                    changed.values()))
                     : answer;
         }
     },
@@ -115,6 +117,24 @@ enum PlantedBug {
         TrackingMessage.Changes inReport(TrackingMessage.@Nullable Changes former, TrackingMessage.Changes report) {
             boolean isLost = former != null && former.number() % 3 != 0;
             return renumbered(former, report, isLost ? List.of() : report.changes());
+        }
+    },
+
+    /** Reports that were made before a follower asked count as read for it: the owners may hold something newer by then. */
+    READ_BY_OLD_REPORTS(Scenario.FOLLOWED) {
+        @Override
+        TrackingMessage.Changes inReport(TrackingMessage.@Nullable Changes former, TrackingMessage.Changes report) {
+            AsOf asOf = report.asOf();
+            return asOf(report, new AsOf(Long.MAX_VALUE, asOf.epoch(), asOf.doubted()));
+        }
+    },
+
+    /** What owners have reported to hold counts as read, though it has been cleared or evicted since. */
+    READ_WHAT_WAS_TAKEN_BACK(Scenario.FOLLOWED) {
+        @Override
+        TrackingMessage.Changes inReport(TrackingMessage.@Nullable Changes former, TrackingMessage.Changes report) {
+            AsOf asOf = report.asOf();
+            return asOf(report, new AsOf(asOf.question(), asOf.epoch(), List.of()));
         }
     },
 
@@ -401,7 +421,7 @@ enum PlantedBug {
                 }
 
                 @Override
-                public void overwritten(Key key, Cell written) {}
+                public void overwritten(Key key, Cell written, boolean isRead) {}
 
                 @Override
                 public void changed(int firstSlot, int lastSlot) {
@@ -1104,13 +1124,25 @@ enum PlantedBug {
         return report;
     }
 
+    private static TrackingMessage.Changes asOf(TrackingMessage.Changes report, AsOf asOf) {
+        return new TrackingMessage.Changes(
+                report.id(),
+                report.stream(),
+                report.shard(),
+                report.shards(),
+                report.number(),
+                report.changes(),
+                report.expired(),
+                asOf);
+    }
+
     /** A report of the one shard that nodes with a bug have, as if none had been lost between it and the former. */
     private static TrackingMessage.Changes renumbered(
             TrackingMessage.@Nullable Changes former,
             TrackingMessage.Changes report,
             List<TrackingMessage.Change> changes) {
         long next = former == null || former.id() != report.id() ? 0 : former.number() + 1;
-        return new TrackingMessage.Changes(report.id(), 0, 0, 1, next, changes, report.expired());
+        return new TrackingMessage.Changes(report.id(), 0, 0, 1, next, changes, report.expired(), report.asOf());
     }
 
     /** Whether the node notices that a connection has been made anew. */

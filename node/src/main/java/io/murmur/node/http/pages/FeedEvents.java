@@ -5,6 +5,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientRequest;
 import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
 import java.time.Duration;
@@ -12,10 +13,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +50,10 @@ final class FeedEvents {
     void ask() {
         if (stream.isOpen()) {
             when(
-                    PageCalls.call(node, deadline -> position.request(0, 0, deadline, cache, KEYS_AT_ONCE)),
+                    PageCalls.call(
+                            node,
+                            deadline -> position.request(
+                                    0, 0, deadline, cache, KEYS_AT_ONCE, ClientRequest.GetChanges.ALL_SHARES)),
                     results -> take(position.take(results.getFirst())));
         }
     }
@@ -86,7 +92,13 @@ final class FeedEvents {
         if (restart != null) {
             stream.send(event(ChangeJson.startedOver(restart)), () -> tell(List.of()));
         } else if (isDue || !step.keys().isEmpty()) {
-            tell(step.keysOfEntries());
+            Map<Boolean, List<Key>> byValue =
+                    step.keysOfEntries().stream().collect(Collectors.partitioningBy(step.values()::containsKey));
+            List<Key> read = byValue.getOrDefault(true, List.of());
+            send(
+                    read.iterator(),
+                    read.stream().map(step.values()::get).iterator(),
+                    new ArrayList<>(byValue.getOrDefault(false, List.of())));
         } else {
             node.httpLoop().schedule(this::ask, position.isLookingThrough() ? 0 : PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -102,8 +114,8 @@ final class FeedEvents {
         }
     }
 
-    /** @param left keys that are to be read again, as when the answer had no room for their values */
-    private void send(Iterator<Key> keys, Iterator<ClientReply.Result> results, List<Key> left) {
+    /** @param left keys that are still to be read, as when the answer had no room for their values */
+    private void send(Iterator<Key> keys, Iterator<? extends ClientReply.Result> results, List<Key> left) {
         StringBuilder events = new StringBuilder();
         while (keys.hasNext() && events.length() < CHARACTERS_AT_ONCE) {
             Key key = keys.next();

@@ -1,0 +1,97 @@
+package io.murmur.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientReply.Value;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.ring.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A follower of numbers whose node answers with the values of all keys but one. */
+@Timeout(60)
+class ChangeFeedTest {
+
+    private static final Version VERSION = new Version(1, new NodeId(0, 1));
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final FakeCluster cluster = FakeCluster.of(1);
+    private final FakeNode node = cluster.node(1);
+    private final Cache<String, Long> cache = cluster.client().cache("numbers", Codec.string(), Codec.decimal());
+
+    @BeforeEach
+    void change() {
+        cache.blocking().put("told", 11L);
+        cache.blocking().put("unread", 2L);
+        ClientReply.ChangedKeys changed = new ClientReply.ChangedKeys(
+                1,
+                4,
+                1,
+                true,
+                List.of(key("told"), key("unread"), key("gone"), key("odd")),
+                List.of(value("1"), Optional.empty(), Optional.of(new Value(null, VERSION, 2)), value("no number")));
+        node.when(
+                ClientRequest.GetChanges.class,
+                (request, peer) -> peer.reply(new ClientReply.One(request.id(), request.epoch(), changed)));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static Key key(String text) {
+        return Key.of("numbers", text);
+    }
+
+    private static Optional<Value> value(String text) {
+        return Optional.of(new Value(new Cell.Live(VERSION, Cell.NEVER, text.getBytes(UTF_8)), VERSION, 2));
+    }
+
+    private static String text(EntryChange<String, Long> change) {
+        if (change instanceof EntryChange.Put<String, Long> put) {
+            return put.key() + "=" + put.value();
+        }
+        return change instanceof EntryChange.Unreadable<String, Long> odd
+                ? odd.key() + " unreadable"
+                : ((EntryChange.Removed<String, Long>) change).key() + " removed";
+    }
+
+    @Test
+    void onlyKeysThatHaveComeWithoutAValueAreRead() {
+        assertThat(cache.changes().next(LONG))
+                .extracting(ChangeFeedTest::text)
+                .containsExactly("told=1", "unread=2", "gone removed", "odd unreadable");
+        assertThat(node.received(ClientRequest.GetAll.class))
+                .flatExtracting(ClientRequest.GetAll::keys)
+                .containsOnly(key("unread"));
+    }
+
+    @Test
+    void whenThatFailsAllAreReadAnew() {
+        ChangeFeed<String, Long> feed = cache.changes();
+        ClientReply.Failed refused = new ClientReply.Failed(new Failure.Overloaded("busy"));
+        node.when(
+                ClientRequest.GetAll.class,
+                (request, peer) -> peer.reply(new ClientReply.Many(request.id(), request.epoch(), List.of(refused))));
+        assertThatThrownBy(() -> feed.next(LONG)).isInstanceOf(MurmurException.Overloaded.class);
+
+        node.behave();
+
+        assertThat(feed.next(LONG))
+                .extracting(ChangeFeedTest::text)
+                .containsExactly("told=11", "unread=2", "gone removed", "odd removed");
+    }
+}
