@@ -7,6 +7,8 @@
     </encoder>
   </appender>
   <logger name="io.netty" level="WARN"/>
+  <!-- Its failures become one line of the command; its debug lines have the headers of requests, with tokens. -->
+  <logger name="software.amazon.awssdk" level="OFF"/>
   <root level="${murmur.log:-INFO}">
     <appender-ref ref="console"/>
   </root>

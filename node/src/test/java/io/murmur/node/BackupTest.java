@@ -338,9 +338,9 @@ class BackupTest {
     void aDamagedListOfABackupIsNamedAndAUrlIsNoFolder() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a")) {
             assertThat(createBackup(cluster.node("a"))).isZero();
-            assertThat(type(cluster.node("a"), "backup", "create", "s3://bucket/shop"))
+            assertThat(type(cluster.node("a"), "backup", "create", "gs://bucket/shop"))
                     .isEqualTo(1);
-            assertThat(err.toString()).contains("not at a URL");
+            assertThat(err.toString()).contains("not at another URL");
         }
         Path list = Path.of(
                 backups(),

@@ -4,68 +4,80 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.io.CountingOutputStream;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.SavedFile;
 import io.murmur.storage.SavedTables;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folder with backups: {@code tables} has the files of all of them, each once, {@code backups} a list for each, and {@code changes} what has happened between them. Tables never change, so the next backup
+ * Folder with backups, on a disk or in a bucket: {@code tables} has the files of all of them, each once, {@code backups} a list for each, and {@code changes} what has happened between them. Tables never change, so the next backup
  * fetches only what is new. All of it blocks.
  */
 public final class BackupFolder {
 
+    private static final String TABLES = "tables";
+    private static final String LISTS = "backups";
+    private static final String CHANGES = "changes";
     private static final String SUFFIX = ".json";
     private static final String CHECKSUM = "crc32c";
     private static final String OF_CACHE = "cache-";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final Path tables;
-    private final Path lists;
-    private final Path changes;
+    private final BackupStore store;
 
     public BackupFolder(Path root) {
-        this.tables = root.resolve("tables");
-        this.lists = root.resolve("backups");
-        this.changes = root.resolve("changes");
+        this(new FolderStore(root));
+    }
+
+    private BackupFolder(BackupStore store) {
+        this.store = store;
+    }
+
+    /** Returns the backups at a local path, or at {@code s3://bucket/prefix}. Only the latter loads the library for S3. */
+    public static BackupFolder at(String location) throws IOException {
+        if (location.startsWith("s3:/")) {
+            return new BackupFolder(BucketStore.open(location));
+        }
+        if (location.matches("[a-z][a-z0-9]+:/.*")) {
+            throw new IOException("backups are kept in a folder or at s3://BUCKET/PREFIX, not at another URL;"
+                    + " for a store other than Amazon's set AWS_ENDPOINT_URL");
+        }
+        return new BackupFolder(Path.of(location));
+    }
+
+    private static String tableFile(SavedFile file) {
+        return TABLES + "/" + file.name();
+    }
+
+    private static String listFile(String backup) {
+        return LISTS + "/" + backup + SUFFIX;
     }
 
     /** Returns the changes that are kept of a cache; there may be none. */
     public ChangeArchive changes(String cache) {
-        return new ChangeArchive(changes.resolve(OF_CACHE + cache), cache);
+        return new ChangeArchive(store, CHANGES + "/" + OF_CACHE + cache, cache);
     }
 
     /** Returns the changes of all caches of which there are any. */
     public List<ChangeArchive> changes() throws IOException {
-        return namesIn(changes).stream()
+        return store.list(CHANGES).stream()
                 .filter(name -> name.startsWith(OF_CACHE))
                 .map(name -> changes(name.substring(OF_CACHE.length())))
                 .toList();
-    }
-
-    /** Returns what a folder has, sorted; nothing when it is not there. */
-    static List<String> namesIn(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
-        }
     }
 
     /** Returns the last backup from before a moment; throws when there is none. */
@@ -81,7 +93,7 @@ public final class BackupFolder {
 
     /** Returns the names of all backups, the oldest first. */
     public List<String> names() throws IOException {
-        return namesIn(lists).stream()
+        return store.list(LISTS).stream()
                 .filter(name -> name.endsWith(SUFFIX))
                 .map(name -> name.substring(0, name.length() - SUFFIX.length()))
                 .toList();
@@ -96,15 +108,15 @@ public final class BackupFolder {
     public Backup read(@Nullable String name) throws IOException {
         List<String> names = names();
         if (names.isEmpty()) {
-            throw new IOException("there is no backup in " + lists.getParent());
+            throw new IOException("there is no backup in " + store.locate(""));
         }
         if (name != null && !names.contains(name)) {
             throw new IOException("there is no backup '" + name + "'; there are " + String.join(", ", names));
         }
         String wanted = name == null ? names.get(names.size() - 1) : name;
-        Path list = lists.resolve(wanted + SUFFIX);
+        String list = listFile(wanted);
         try {
-            if (JSON.readTree(Files.readAllBytes(list)) instanceof ObjectNode json) {
+            if (JSON.readTree(store.read(list)) instanceof ObjectNode json) {
                 JsonNode promised = json.remove(CHECKSUM);
                 // The first backups had none.
                 if (promised == null || promised.asLong() == checksum(json)) {
@@ -117,8 +129,8 @@ public final class BackupFolder {
         throw damaged(list, null);
     }
 
-    private static IOException damaged(Path list, @Nullable Exception cause) {
-        return new IOException(list + " is damaged; move it away, and use another backup", cause);
+    private IOException damaged(String list, @Nullable Exception cause) {
+        return new IOException(store.locate(list) + " is damaged; move it away, and use another backup", cause);
     }
 
     private static long checksum(JsonNode json) {
@@ -129,19 +141,9 @@ public final class BackupFolder {
 
     /** Writes the list of a backup whose files are all there: from now on it is one. */
     public void write(Backup backup) throws IOException {
-        Files.createDirectories(lists);
-        Path part = lists.resolve(backup.name() + ".part");
         ObjectNode json = backup.toJson();
-        Files.writeString(part, json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n");
-        finish(part, lists.resolve(backup.name() + SUFFIX));
-    }
-
-    /** Gives a file its name once it is on the disk. */
-    static void finish(Path part, Path whole) throws IOException {
-        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-        Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        String text = json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n";
+        store.write(listFile(backup.name()), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Source of a file's bytes, a part after the other. */
@@ -166,27 +168,22 @@ public final class BackupFolder {
      * @throws SourceFailure when a part did not come, or what came is not what was promised
      */
     public long fetch(SavedFile file, Parts parts) throws IOException, InterruptedException {
-        Files.createDirectories(tables);
-        Path whole = tables.resolve(file.name());
-        if (file.isAt(whole)) {
+        if (store.has(tableFile(file), file)) {
             return 0;
         }
-        Path part = tables.resolve(file.name() + ".part");
-        Files.deleteIfExists(part);
-        Files.createFile(part);
+        CRC32C checksum = new CRC32C();
         long bytes = 0;
-        try {
+        try (BackupStore.Draft draft = store.create(tableFile(file), file.bytes())) {
             for (byte[] next = next(parts, 0); next.length > 0; next = next(parts, bytes)) {
-                Files.write(part, next, StandardOpenOption.APPEND);
+                draft.append(next);
+                checksum.update(next);
                 bytes += next.length;
             }
-            if (!file.isAt(part)) {
+            if (!matches(file, bytes, checksum)) {
                 throw new SourceFailure(
                         file.name() + " came with a wrong checksum; it may be damaged at its node", null);
             }
-            finish(part, whole);
-        } finally {
-            Files.deleteIfExists(part);
+            draft.finish();
         }
         return bytes;
     }
@@ -199,16 +196,30 @@ public final class BackupFolder {
         }
     }
 
-    /** Returns the files of a backup that are damaged or missing, with their paths. */
-    public List<Path> damaged(Backup backup) throws IOException {
-        List<Path> damaged = new ArrayList<>();
+    private static boolean matches(SavedFile file, long bytes, CRC32C checksum) {
+        return bytes == file.bytes() && (int) checksum.getValue() == file.checksum();
+    }
+
+    /** Reads the files of a backup, and returns the paths or URLs of those that are damaged or missing. Needs no room on a disk. */
+    public List<String> damaged(Backup backup) throws IOException {
+        List<String> damaged = new ArrayList<>();
         for (SavedFile file : backup.files()) {
-            Path path = tables.resolve(file.name());
-            if (!file.isAt(path)) {
-                damaged.add(path);
+            if (!isWhole(file)) {
+                damaged.add(store.locate(tableFile(file)));
             }
         }
         return damaged;
+    }
+
+    private boolean isWhole(SavedFile file) throws IOException {
+        CRC32C checksum = new CRC32C();
+        try (CountingOutputStream read =
+                new CountingOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum))) {
+            store.read(tableFile(file), read);
+            return matches(file, read.getCount(), checksum);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     /** Removes a backup, and the files that no other one has. Returns how many bytes that has made free. */
@@ -220,11 +231,11 @@ public final class BackupFolder {
                 read(other).files().forEach(file -> needed.add(file.name()));
             }
         }
-        Files.delete(lists.resolve(name + SUFFIX));
+        store.delete(listFile(name));
         long free = 0;
         for (SavedFile file : removed.files()) {
-            if (!needed.contains(file.name()) && Files.deleteIfExists(tables.resolve(file.name()))) {
-                free += file.bytes();
+            if (!needed.contains(file.name())) {
+                free += store.delete(tableFile(file));
             }
         }
         if (!names().isEmpty()) {
@@ -241,14 +252,28 @@ public final class BackupFolder {
         void of(SavedTables tables) throws IOException, InterruptedException;
     }
 
-    /** Reads the tables of a backup as one store. Writes nothing to this folder. */
-    public void read(Backup backup, Reading reading) throws IOException, InterruptedException {
-        Path together = Files.createTempDirectory("murmur-backup-");
+    /**
+     * Checks the tables of a backup, and reads them as one store. Writes nothing to this folder.
+     *
+     * @param temporary gets a folder with links to the tables, or with their copies from a bucket, until this method returns or the process is told to end
+     * @throws IOException that names the damaged and missing files, before the reading begins
+     */
+    public void read(Backup backup, Path temporary, Reading reading) throws IOException, InterruptedException {
+        Path together = Files.createTempDirectory(temporary, "murmur-backup-");
+        Thread onExit = new Thread(() -> Snapshots.removeAll(together));
+        Runtime.getRuntime().addShutdownHook(onExit);
         try {
             Files.createDirectories(together.resolve(SavedTables.name(1, true)).getParent());
+            List<String> damaged = new ArrayList<>();
             for (int i = 0; i < backup.files().size(); i++) {
-                Path file = tables.resolve(backup.files().get(i).name());
-                link(together.resolve(SavedTables.name(1 + i / 2, i % 2 == 0)), file);
+                SavedFile file = backup.files().get(i);
+                if (!makeLocal(file, together.resolve(SavedTables.name(1 + i / 2, i % 2 == 0)))) {
+                    damaged.add(store.locate(tableFile(file)));
+                }
+            }
+            if (!damaged.isEmpty()) {
+                throw new IOException(
+                        "nothing was restored: " + damaged + " are damaged or missing; take another backup");
             }
             try (FileDisk disk = FileDisk.open(together);
                     SavedTables opened = SavedTables.open(
@@ -257,15 +282,17 @@ public final class BackupFolder {
             }
         } finally {
             Snapshots.removeAll(together);
+            Runtime.getRuntime().removeShutdownHook(onExit);
         }
     }
 
-    private static void link(Path link, Path file) throws IOException {
+    /** Makes a file readable at a local path, and returns whether the file is whole. */
+    private boolean makeLocal(SavedFile file, Path at) throws IOException {
         try {
-            Files.createSymbolicLink(link, file.toAbsolutePath());
-        } catch (UnsupportedOperationException | FileSystemException e) {
-            // Some file systems have no links.
-            Files.copy(file, link);
+            store.makeLocal(tableFile(file), at);
+            return file.isAt(at);
+        } catch (NoSuchFileException e) {
+            return false;
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.murmur.node.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,14 +10,43 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Folder with the changes to one cache, by which a backup is brought forward to a later moment. All of it blocks. */
-public record ChangeArchive(Path folder, String cache) {
+public final class ChangeArchive {
 
     /** A moment can be restored when something was saved so shortly before. */
     private static final Duration MAX_GAP = ChangeArchiver.IDLE.multipliedBy(2);
 
+    private final BackupStore store;
+    private final String folder;
+    private final String cache;
+
+    ChangeArchive(BackupStore store, String folder, String cache) {
+        this.store = store;
+        this.folder = folder;
+        this.cache = cache;
+    }
+
+    /** Returns the name of the cache. */
+    public String cache() {
+        return cache;
+    }
+
+    BackupStore store() {
+        return store;
+    }
+
+    /** Returns the name that a file of this folder has in the store. */
+    String nameOf(String file) {
+        return folder + "/" + file;
+    }
+
+    /** Makes this process the one that saves the changes. */
+    BackupStore.Lock lock() throws IOException {
+        return store.lock(folder);
+    }
+
     private List<ChangeSegment> segments() throws IOException {
-        return BackupFolder.namesIn(folder).stream()
-                .flatMap(name -> ChangeSegment.named(folder, name).stream())
+        return store.list(folder).stream()
+                .flatMap(name -> ChangeSegment.named(this, name).stream())
                 .toList();
     }
 
@@ -33,15 +60,21 @@ public record ChangeArchive(Path folder, String cache) {
         return faults(segments());
     }
 
-    private static List<String> faults(List<ChangeSegment> segments) {
+    private static List<String> faults(List<ChangeSegment> segments) throws IOException {
         List<String> faults = new ArrayList<>();
         for (int i = 0; i < segments.size(); i++) {
             ChangeSegment segment = segments.get(i);
-            if (i > 0 && segment.number() != segments.get(i - 1).number() + 1) {
+            long step = i == 0 ? 1 : segment.number() - segments.get(i - 1).number();
+            if (step == 0) {
+                faults.add(segment.location()
+                        + " has the number of the file before it: two processes saved changes at once");
+            } else if (step != 1) {
                 faults.add(missingBefore(segment));
             }
             try {
                 segment.read();
+            } catch (BackupStore.Unavailable e) {
+                throw e;
             } catch (IOException e) {
                 faults.add(String.valueOf(e.getMessage()));
             }
@@ -50,7 +83,7 @@ public record ChangeArchive(Path folder, String cache) {
     }
 
     private static String missingBefore(ChangeSegment segment) {
-        return "the file before " + segment.file() + " is missing";
+        return "the file before " + segment.location() + " is missing";
     }
 
     /**
@@ -131,8 +164,7 @@ public record ChangeArchive(Path folder, String cache) {
         // The last one stays: it shows that none is missing behind it.
         for (ChangeSegment old :
                 all.subList(0, Math.max(0, lastIndex(all, one -> !one.savedAt().isAfter(backup))))) {
-            free += Files.size(old.file());
-            Files.delete(old.file());
+            free += store.delete(old.file());
         }
         return free;
     }

@@ -8,10 +8,6 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.message.ChangePosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -28,8 +24,8 @@ public final class ChangeArchiver implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(2);
     private static final long MAX_BYTES = 16 << 20;
 
-    private final Path folder;
-    private final FileChannel lock;
+    private final ChangeArchive archive;
+    private final BackupStore.Lock lock;
     private final ChangeFeed<byte[], byte[]> feed;
     private final Map<ByteBuffer, ChangeSegment.State> unsaved = new LinkedHashMap<>();
     private ChangeSegment last;
@@ -38,13 +34,10 @@ public final class ChangeArchiver implements AutoCloseable {
 
     /** @throws IOException when another process saves to this archive, or its last file is damaged */
     public ChangeArchiver(MurmurClient client, ChangeArchive archive) throws IOException {
-        this.folder = Files.createDirectories(archive.folder());
-        this.lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        this.archive = archive;
+        this.lock = archive.lock();
         try {
-            if (lock.tryLock() == null) {
-                throw new IOException("another process saves changes to " + folder);
-            }
-            this.last = archive.last().orElse(new ChangeSegment(folder, 0, Instant.EPOCH, Instant.EPOCH, false));
+            this.last = archive.last().orElse(new ChangeSegment(archive, 0, Instant.EPOCH, Instant.EPOCH, false));
             this.feed = client.cache(archive.cache(), Codec.bytes(), Codec.stored())
                     .changesAfter(
                             last.number() == 0 ? ChangeFeed.START : last.read().position());
@@ -74,8 +67,9 @@ public final class ChangeArchiver implements AutoCloseable {
         if (hasBegun
                 && (bytes > MAX_BYTES
                         || last.savedAt().plus(hasNews ? EVERY : IDLE).isBefore(now))) {
+            lock.check();
             last = new ChangeSegment(
-                    folder, last.number() + 1, now, Instant.ofEpochMilli(position.heardUntilMillis()), startsOver);
+                    archive, last.number() + 1, now, Instant.ofEpochMilli(position.heardUntilMillis()), startsOver);
             last.write(new ChangeSegment.Content(position.toString(), unsaved.values()));
             forget(false);
         }

@@ -2,13 +2,12 @@ package io.murmur.node.backup;
 
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param completeUntil with the files before, it has all changes until then; the Unix epoch while not all entries have been told
  * @param startsOver whether all before it is void, and all entries follow
  */
-public record ChangeSegment(Path folder, long number, Instant savedAt, Instant completeUntil, boolean startsOver) {
+public record ChangeSegment(
+        ChangeArchive archive, long number, Instant savedAt, Instant completeUntil, boolean startsOver) {
 
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
@@ -39,11 +39,11 @@ public record ChangeSegment(Path folder, long number, Instant savedAt, Instant c
 
     record Content(String position, Collection<State> states) {}
 
-    static Optional<ChangeSegment> named(Path folder, String name) {
+    static Optional<ChangeSegment> named(ChangeArchive archive, String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches()
                 ? Optional.of(new ChangeSegment(
-                        folder,
+                        archive,
                         Long.parseLong(parts.group(1)),
                         instant(parts.group(2)),
                         instant(parts.group(3)),
@@ -55,8 +55,14 @@ public record ChangeSegment(Path folder, long number, Instant savedAt, Instant c
         return Instant.ofEpochMilli(Long.parseLong(millis));
     }
 
-    Path file() {
-        return folder.resolve(String.format(
+    /** Returns its path or URL. */
+    String location() {
+        return archive.store().locate(file());
+    }
+
+    /** Returns its name in the store. */
+    String file() {
+        return archive.nameOf(String.format(
                 Locale.ROOT,
                 "%012d-%d-%d%s.gz",
                 number,
@@ -66,9 +72,8 @@ public record ChangeSegment(Path folder, long number, Instant savedAt, Instant c
     }
 
     void write(Content content) throws IOException {
-        Path part = folder.resolve("next.part");
-        try (DataOutputStream out =
-                new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(Files.newOutputStream(part))))) {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(packed)))) {
             write(out, content.position.getBytes(StandardCharsets.UTF_8));
             for (State state : content.states) {
                 write(out, state.key);
@@ -79,7 +84,7 @@ public record ChangeSegment(Path folder, long number, Instant savedAt, Instant c
                 out.writeLong(state.expiresAtMillis);
             }
         }
-        BackupFolder.finish(part, file());
+        archive.store().write(file(), packed.toByteArray());
     }
 
     private static void write(DataOutputStream out, byte[] bytes) throws IOException {
@@ -89,7 +94,7 @@ public record ChangeSegment(Path folder, long number, Instant savedAt, Instant c
 
     /** @throws IOException that names the file, when it is damaged */
     Content read() throws IOException {
-        try (InputStream packed = Files.newInputStream(file());
+        try (InputStream packed = new ByteArrayInputStream(archive.store().read(file()));
                 InputStream unpacked = new GZIPInputStream(packed)) {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(unpacked.readAllBytes()));
             String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
@@ -101,8 +106,10 @@ public record ChangeSegment(Path folder, long number, Instant savedAt, Instant c
                         in.readLong()));
             }
             return new Content(position, states);
+        } catch (BackupStore.Unavailable e) {
+            throw e;
         } catch (IOException e) {
-            throw new IOException(file() + " is damaged", e);
+            throw new IOException(location() + " is damaged", e);
         }
     }
 }

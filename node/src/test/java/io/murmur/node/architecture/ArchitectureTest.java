@@ -120,6 +120,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void theLibraryForS3IsUsedByTheClassesOfBucketsOnly() {
+        noClasses()
+                .that()
+                .haveNameNotMatching("io\\.murmur\\.node\\.backup\\.Bucket.*")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("software.amazon..")
+                .check(MURMUR);
+    }
+
+    @Test
     void nettyIsUsedInTransportNodeAndClientOnly() {
         only("io.netty..", "io.murmur.transport..", "io.murmur.node..", "io.murmur.client..")
                 .check(MURMUR);

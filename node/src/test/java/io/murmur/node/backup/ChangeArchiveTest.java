@@ -21,18 +21,18 @@ class ChangeArchiveTest {
 
     private Path save(long atSecond, long completeUntil, boolean startsOver) throws IOException {
         saved.add(new ChangeSegment(
-                folder,
+                archive(),
                 saved.size() + 1,
                 Instant.ofEpochSecond(atSecond),
                 Instant.ofEpochSecond(completeUntil),
                 startsOver));
         saved.getLast()
                 .write(new ChangeSegment.Content("position", List.of(new ChangeSegment.State(new byte[9], null, 0))));
-        return saved.getLast().file();
+        return Path.of(saved.getLast().location());
     }
 
     private ChangeArchive archive() {
-        return new ChangeArchive(folder, "cache");
+        return new ChangeArchive(new FolderStore(folder), "changes", "cache");
     }
 
     private List<Long> replayed(long backupSecond, long second) throws IOException {
@@ -58,6 +58,30 @@ class ChangeArchiveTest {
 
         assertThat(archive().removeBefore(Instant.ofEpochSecond(25))).isPositive();
         assertThat(replayed(25, 35)).containsExactly(3L);
+    }
+
+    @Test
+    void filesOfTwoProcessesAtOnceAreNotReplayed() throws IOException {
+        save(10, 10, true);
+        save(20, 20, false);
+        saved.removeLast();
+        Path second = save(21, 21, false);
+        save(30, 30, false);
+
+        assertThatThrownBy(() -> replayed(15, 35))
+                .hasMessageContaining(second + " has the number of the file before it");
+        assertThat(replayed(25, 35)).containsExactly(3L);
+    }
+
+    @Test
+    void aDraftOfAKilledProcessIsDeletedByTheNext() throws IOException {
+        Path whole = save(10, 10, true);
+        Path draft = Files.createFile(Path.of(whole + ".part"));
+
+        archive().lock().close();
+
+        assertThat(draft).doesNotExist();
+        assertThat(whole).exists();
     }
 
     @Test

@@ -9,7 +9,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
-        description = "Make, list, check, restore and remove backups of a whole cluster.",
+        description =
+                "Make, list, check, restore and remove backups of a whole cluster, in a folder or in a bucket of S3.",
         subcommands = {
             BackupCreateCommand.class,
             BackupFollowCommand.class,
@@ -18,7 +19,11 @@ import picocli.CommandLine.Spec;
             BackupRestoreCommand.class,
             BackupRemoveCommand.class
         },
-        footer = {"", "Example: ./murmur backup create /backups/shop"})
+        footer = {
+            "",
+            "Example: ./murmur backup create /backups/shop",
+            "         ./murmur backup create s3://backups/shop"
+        })
 public final class BackupCommand implements Callable<Integer> {
 
     @Spec

@@ -36,7 +36,11 @@ import picocli.CommandLine.Spec;
             "All that was acknowledged at QUORUM before this began is in it. Tables never change, so the next backup to the same folder"
                     + " fetches only new ones. Half of each key's owners may be away."
         },
-        footer = {"", "Example: ./murmur backup create /backups/shop"})
+        footer = {
+            "",
+            "Example: ./murmur backup create /backups/shop",
+            "         ./murmur backup create s3://backups/shop"
+        })
 final class BackupCreateCommand implements Callable<Integer> {
 
     private static final Duration KEEP_EVERY = Duration.ofSeconds(20);

@@ -1,20 +1,20 @@
 package io.murmur.node.cli.admin;
 
 import io.murmur.node.backup.BackupFolder;
-import java.nio.file.Path;
+import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
-/** Folder that the commands about backups are told. */
+/** Folder or bucket that the commands about backups are told. */
 final class BackupFolderParameter {
 
-    @Parameters(paramLabel = "FOLDER", description = "the folder with the backups")
-    private Path folder = Path.of(".");
+    @Parameters(
+            paramLabel = "FOLDER",
+            description =
+                    "s3://BUCKET/PREFIX or the folder with the backups. A bucket is reached by ~/.aws, or by"
+                            + " AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and, for a store other than Amazon's, AWS_ENDPOINT_URL")
+    private String folder = ".";
 
-    BackupFolder open() {
-        if (folder.toString().matches("[a-z][a-z0-9]+:/.*")) {
-            throw new IllegalArgumentException(
-                    "backups are kept in a folder, not at a URL: mount the bucket, or copy the folder there afterwards");
-        }
-        return new BackupFolder(folder);
+    BackupFolder open() throws IOException {
+        return BackupFolder.at(folder);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.node.cli.admin;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchiver;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Save the changes to all caches beside the backups, every 2 s, until it is ended with Ctrl-C; then restore --to reaches any moment.",
             "",
-            "The first time all entries come first. The next time it goes on where it was."
+            "The first time all entries come first. The next time it goes on where it was. Run only one for a folder or bucket."
         },
         footer = {"", "Example: ./murmur backup follow /backups/shop"})
 final class BackupFollowCommand implements Callable<Integer> {
@@ -43,10 +44,11 @@ final class BackupFollowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        BackupFolder backups = folder.open();
         try (MurmurClient client = node.client()) {
             List<String> caches = caches();
             while (true) {
-                follow(client, caches);
+                follow(client, backups, caches);
                 Instant until = Instant.now().plus(LOOK_FOR_CACHES);
                 while (Instant.now().isBefore(until)) {
                     Thread.sleep(step() ? Duration.ZERO : PAUSE);
@@ -68,10 +70,10 @@ final class BackupFollowCommand implements Callable<Integer> {
         return node.caches().path("caches").findValuesAsText("name");
     }
 
-    private void follow(MurmurClient client, List<String> caches) throws IOException {
+    private void follow(MurmurClient client, BackupFolder backups, List<String> caches) throws IOException {
         for (String cache : caches) {
             if (!followed.containsKey(cache)) {
-                followed.put(cache, new ChangeArchiver(client, folder.open().changes(cache)));
+                followed.put(cache, new ChangeArchiver(client, backups.changes(cache)));
                 spec.commandLine().getOut().println("following cache '" + cache + "'");
             }
         }

@@ -14,6 +14,7 @@ import io.murmur.node.backup.EntryWriter;
 import io.murmur.quorum.SavedValue;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Command that writes what a backup has to a cluster. */
@@ -65,26 +67,35 @@ final class BackupRestoreCommand implements Callable<Integer> {
                     "as it was then, such as 2026-12-24T18:30:00Z: the last backup before, and what backup follow has saved since; a MULTI of the last seconds may be restored in part")
     private @Nullable OffsetDateTime moment;
 
+    @Option(
+            names = "--temp-folder",
+            paramLabel = "FOLDER",
+            description =
+                    "where the tables from a bucket are kept meanwhile; needs room for the whole backup (default: ${DEFAULT-VALUE})")
+    private Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (!Files.isDirectory(temporary) || !Files.isWritable(temporary)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--temp-folder is a folder that can be written, not " + temporary);
+        }
         PrintWriter out = spec.commandLine().getOut();
         BackupFolder backups = folder.open();
         Backup backup = moment == null || name != null ? backups.read(name) : backups.lastUntil(moment.toInstant());
-        List<Path> damaged = backups.damaged(backup);
-        if (!damaged.isEmpty()) {
-            throw new IOException("nothing was restored: " + damaged + " are damaged or missing; take another backup");
-        }
         List<ChangeArchive.Replay> replays = moment == null ? List.of() : replays(backups, backup, moment.toInstant());
         Set<String> startedOver = replays.stream()
                 .filter(ChangeArchive.Replay::startsOver)
                 .map(ChangeArchive.Replay::cache)
                 .collect(Collectors.toSet());
-        makeCaches(backup);
+        // A wrong address or token shows now, and not after a long download.
+        node.caches();
         long[] written = {0};
         @Nullable String[] refusals = {null};
-        try (MurmurClient client = node.client()) {
-            EntryWriter writer = new EntryWriter(client);
-            backups.read(backup, tables -> {
+        backups.read(backup, temporary, tables -> {
+            makeCaches(backup);
+            try (MurmurClient client = node.client()) {
+                EntryWriter writer = new EntryWriter(client);
                 tables.each(entry -> {
                     if (!isRestored(entry.key(), startedOver)) {
                         return;
@@ -99,8 +110,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 }
                 written[0] = writer.finish();
                 refusals[0] = writer.refusals();
-            });
-        }
+            }
+        });
         out.println(backup.name() + ": " + written[0] + " entries were written");
         replays.forEach(
                 replay -> out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()

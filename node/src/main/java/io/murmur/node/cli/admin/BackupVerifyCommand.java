@@ -5,7 +5,6 @@ import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -39,7 +38,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         BackupFolder backups = folder.open();
         Backup backup = backups.read(name);
-        List<Path> damaged = backups.damaged(backup);
+        List<String> damaged = backups.damaged(backup);
         damaged.forEach(file -> out.println(file + " is damaged or missing"));
         out.println(backup.name() + ": " + (backup.files().size() - damaged.size()) + " of "
                 + backup.files().size() + " files are as they were written");

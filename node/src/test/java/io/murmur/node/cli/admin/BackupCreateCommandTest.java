@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
+import io.murmur.node.backup.TestBucket;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +27,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,13 +58,17 @@ class BackupCreateCommandTest {
     }
 
     private int create() throws IOException {
+        return create(folder.toString());
+    }
+
+    private int create(String location) throws IOException {
         for (String name : List.of("a", "b", "c")) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", exchange -> answer(name, exchange));
             servers.put(name, server);
         }
         servers.values().forEach(HttpServer::start);
-        List<String> words = new ArrayList<>(List.of(folder.toString(), "--token", "any", "--http", address("a")));
+        List<String> words = new ArrayList<>(List.of(location, "--token", "any", "--http", address("a")));
         if (hanging.isEmpty()) {
             // No node is left out for being slow.
             words.addAll(List.of("--grace", "20000"));
@@ -160,6 +166,17 @@ class BackupCreateCommandTest {
         assertThat(create()).isEqualTo(1);
         assertThat(out.toString()).contains("no backup was made: of some keys of cache 'default'");
         assertThat(new BackupFolder(folder).names()).isEmpty();
+    }
+
+    @Test
+    @ExtendWith(TestBucket.Extension.class)
+    @Timeout(180)
+    void aBackupThatEndsEarlyLeavesOnlyWholeTablesInABucketAndNoList(TestBucket bucket) throws IOException {
+        damaged.addAll(List.of("b 1.facts", "c 1.facts"));
+
+        assertThat(create(bucket.url("shop"))).isEqualTo(1);
+        assertThat(out.toString()).contains("no backup was made");
+        assertThat(bucket.keys("")).isNotEmpty().allMatch(key -> key.matches("shop/tables/(a-.*|[bc]-.*mapdb)"));
     }
 
     @Test
