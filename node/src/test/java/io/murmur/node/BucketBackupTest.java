@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
+import io.murmur.node.backup.ChangeSegment;
 import io.murmur.node.backup.TestBucket;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -116,10 +120,17 @@ class BucketBackupTest {
             redis.say("SET key 2");
 
             assertThat(backup(1, "verify", url))
-                    .contains(bucket.url(damaged) + " is damaged or missing")
+                    .contains(bucket.url(damaged) + " is damaged or missing", "delete the damaged files")
                     .contains(bucket.url(missing) + " is damaged or missing");
             assertThat(backup(1, "restore", url, http(cluster), "--temp-folder=" + downloads))
-                    .contains("nothing was restored", bucket.url(damaged), bucket.url(missing));
+                    .contains(
+                            "nothing was restored",
+                            bucket.url(damaged),
+                            bucket.url(missing),
+                            "delete the damaged files");
+            // Before any table is looked at.
+            assertThat(backup(1, "restore", url, http(cluster), "--cache=mistyped"))
+                    .contains("the backup has no cache 'mistyped'");
             assertThat(redis.say("GET key")).isEqualTo("\"2\"");
             assertThat(downloads).isEmptyDirectory();
 
@@ -140,26 +151,46 @@ class BucketBackupTest {
             Instant written = Instant.now();
             StringWriter said = new StringWriter();
             FutureTask<Integer> follower = new FutureTask<>(() -> type(said, "follow", url, http(cluster)));
-            Thread.ofPlatform().daemon().start(follower);
             ChangeArchive archive = BackupFolder.at(url).changes("default");
-            // Owners report a change within a second.
-            while (archive.last()
-                    .filter(last -> last.completeUntil().isAfter(written.plusSeconds(1)))
-                    .isEmpty()) {
-                assertThat(follower).as(said.toString()).isNotDone();
-                redis.say("INCR busy");
-            }
-            Instant moment = Instant.now();
+            Thread following = Thread.ofPlatform().daemon().start(follower);
+            Instant moment;
+            try {
+                // Owners report a change within a second.
+                while (last(archive)
+                        .filter(file -> file.completeUntil().isAfter(written.plusSeconds(1)))
+                        .isEmpty()) {
+                    // Without a change the next file would come only after a minute.
+                    Optional<ChangeSegment> seen = last(archive);
+                    redis.say("INCR busy");
+                    Await.until(
+                            "the next file is saved",
+                            Duration.ofMinutes(1),
+                            () -> follower.isDone() || !last(archive).equals(seen));
+                    assertThat(follower).as(said.toString()).isNotDone();
+                }
+                moment = Instant.now();
 
-            bucket.put("shop/changes/cache-default/lock", new byte[1]);
-            redis.say("FLUSHDB");
-            assertThat(follower.get()).isOne();
+                bucket.put("shop/changes/cache-default/lock", new byte[1]);
+                redis.say("FLUSHDB");
+                assertThat(follower.get()).isEqualTo(4);
+            } finally {
+                following.interrupt();
+                following.join();
+            }
             assertThat(said.toString()).contains("another process saves changes to " + url);
 
             backup(0, "restore", url, http(cluster), "--to", moment.toString());
             assertThat(redis.say("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
             assertThat(backup(0, "list", url)).contains("changes of cache 'default' were saved until");
             backup(0, "verify", url);
+        }
+    }
+
+    private static Optional<ChangeSegment> last(ChangeArchive archive) {
+        try {
+            return archive.last();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

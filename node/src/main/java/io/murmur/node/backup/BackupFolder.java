@@ -18,7 +18,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +31,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackupFolder {
 
+    /** What to do about damaged tables. In a bucket the next backup would take them for whole, by their names and sizes. */
+    public static final String REMEDY =
+            "delete the damaged files; the next backup fetches them again, if a node still has them";
+
     private static final String TABLES = "tables";
     private static final String LISTS = "backups";
     private static final String CHANGES = "changes";
     private static final String SUFFIX = ".json";
     private static final String CHECKSUM = "crc32c";
     private static final String OF_CACHE = "cache-";
+
+    /** A table's name that cannot lead out of its folder. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.-]*");
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final BackupStore store;
@@ -49,10 +59,10 @@ public final class BackupFolder {
 
     /** Returns the backups at a local path, or at {@code s3://bucket/prefix}. Only the latter loads the library for S3. */
     public static BackupFolder at(String location) throws IOException {
-        if (location.startsWith("s3:/")) {
+        if (location.startsWith("s3:/") || location.startsWith("S3:/")) {
             return new BackupFolder(BucketStore.open(location));
         }
-        if (location.matches("[a-z][a-z0-9]+:/.*")) {
+        if (location.matches("(?i)[a-z][a-z0-9]+:/.*")) {
             throw new IOException("backups are kept in a folder or at s3://BUCKET/PREFIX, not at another URL;"
                     + " for a store other than Amazon's set AWS_ENDPOINT_URL");
         }
@@ -61,6 +71,10 @@ public final class BackupFolder {
 
     private static String tableFile(SavedFile file) {
         return TABLES + "/" + file.name();
+    }
+
+    private static boolean hasPlainName(SavedFile file) {
+        return PLAIN_NAME.matcher(file.name()).matches();
     }
 
     private static String listFile(String backup) {
@@ -118,9 +132,11 @@ public final class BackupFolder {
         try {
             if (JSON.readTree(store.read(list)) instanceof ObjectNode json) {
                 JsonNode promised = json.remove(CHECKSUM);
+                Backup backup = Backup.of(json);
                 // The first backups had none.
-                if (promised == null || promised.asLong() == checksum(json)) {
-                    return Backup.of(json);
+                if ((promised == null || promised.asLong() == checksum(json))
+                        && backup.files().stream().allMatch(BackupFolder::hasPlainName)) {
+                    return backup;
                 }
             }
         } catch (JsonProcessingException e) {
@@ -139,8 +155,21 @@ public final class BackupFolder {
         return checksum.getValue();
     }
 
-    /** Writes the list of a backup whose files are all there: from now on it is one. */
+    /**
+     * Writes the list of a backup: from now on it is one.
+     *
+     * @throws IOException that names its files that are not there
+     */
     public void write(Backup backup) throws IOException {
+        Map<String, Long> sizes = store.sizes(TABLES);
+        List<String> missing = backup.files().stream()
+                .filter(file -> sizes.getOrDefault(file.name(), -1L) != file.bytes())
+                .map(file -> store.locate(tableFile(file)))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IOException(
+                    "no backup was made: " + missing + " have gone meanwhile; try again, while no backup remove runs");
+        }
         ObjectNode json = backup.toJson();
         String text = json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n";
         store.write(listFile(backup.name()), text.getBytes(StandardCharsets.UTF_8));
@@ -168,6 +197,9 @@ public final class BackupFolder {
      * @throws SourceFailure when a part did not come, or what came is not what was promised
      */
     public long fetch(SavedFile file, Parts parts) throws IOException, InterruptedException {
+        if (!hasPlainName(file)) {
+            throw new SourceFailure("'" + file.name() + "' is not the name of a table's file", null);
+        }
         if (store.has(tableFile(file), file)) {
             return 0;
         }
@@ -231,13 +263,15 @@ public final class BackupFolder {
                 read(other).files().forEach(file -> needed.add(file.name()));
             }
         }
-        store.delete(listFile(name));
-        long free = 0;
-        for (SavedFile file : removed.files()) {
-            if (!needed.contains(file.name())) {
-                free += store.delete(tableFile(file));
-            }
-        }
+        Map<String, Long> sizes = store.sizes(TABLES);
+        List<SavedFile> unneeded = removed.files().stream()
+                .filter(file -> !needed.contains(file.name()))
+                .toList();
+        store.delete(List.of(listFile(name)));
+        store.delete(unneeded.stream().map(BackupFolder::tableFile).toList());
+        long free = unneeded.stream()
+                .mapToLong(file -> sizes.getOrDefault(file.name(), 0L))
+                .sum();
         if (!names().isEmpty()) {
             Instant oldest = read(names().getFirst()).moment();
             for (ChangeArchive archive : changes()) {
@@ -272,8 +306,7 @@ public final class BackupFolder {
                 }
             }
             if (!damaged.isEmpty()) {
-                throw new IOException(
-                        "nothing was restored: " + damaged + " are damaged or missing; take another backup");
+                throw new IOException("nothing was restored: " + damaged + " are damaged or missing; " + REMEDY);
             }
             try (FileDisk disk = FileDisk.open(together);
                     SavedTables opened = SavedTables.open(

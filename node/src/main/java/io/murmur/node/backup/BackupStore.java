@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SortedMap;
 
 /** Place for files that are written once: a local folder or a bucket. A name is a path with slashes, as {@code tables/x}, and is the same in both. All methods block. */
 interface BackupStore {
@@ -17,6 +18,9 @@ interface BackupStore {
 
     /** Returns the names of the files and folders in a folder, sorted; none when the folder is not there. */
     List<String> list(String folder) throws IOException;
+
+    /** Returns the sizes of the files in a folder, by their names there; none when the folder is not there. */
+    SortedMap<String, Long> sizes(String folder) throws IOException;
 
     /** Returns whether a table's file is there already, so that a backup need not fetch it. */
     boolean has(String name, SavedFile file) throws IOException;
@@ -45,8 +49,8 @@ interface BackupStore {
         }
     }
 
-    /** Deletes a file, and returns its size; 0 when it was not there. */
-    long delete(String name) throws IOException;
+    /** Deletes those of these files that are there. */
+    void delete(List<String> names) throws IOException;
 
     /** Makes this process the one that writes to a folder. */
     Lock lock(String folder) throws IOException;
@@ -61,7 +65,7 @@ interface BackupStore {
 
     /** Right to write to a folder. */
     interface Lock extends Closeable {
-        /** Throws when another process has taken the folder over. To be called before each write. */
+        /** Throws {@link TakenOverException} when another process has taken the folder over. To be called before each write. */
         default void check() throws IOException {}
 
         @Override

@@ -1,5 +1,6 @@
 package io.murmur.node.backup;
 
+import com.google.common.collect.Lists;
 import io.murmur.storage.SavedFile;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,6 +10,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,7 +20,11 @@ import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -26,8 +33,11 @@ final class BucketStore implements BackupStore {
 
     static final int PART_BYTES = 8 << 20;
 
-    private static final Pattern URL = Pattern.compile("s3://([\\w.-]+)(?:/+(.*?))?/*");
+    private static final Pattern URL = Pattern.compile("[sS]3://([\\w.-]+)(?:/+(.*?))?/*");
     private static final int RANGE_NOT_SATISFIABLE = 416;
+
+    /** The most that S3 takes in one request. */
+    private static final int DELETED_AT_ONCE = 1000;
 
     private final BucketClient client;
     private final String bucket;
@@ -66,6 +76,29 @@ final class BucketStore implements BackupStore {
 
     @Override
     public List<String> list(String folder) throws IOException {
+        return pages(folder).stream()
+                .flatMap(page -> Stream.concat(
+                        page.contents().stream().map(S3Object::key),
+                        page.commonPrefixes().stream().map(CommonPrefix::prefix)))
+                .map(key -> nameIn(folder, key))
+                // Some tools make an object for the folder itself.
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public SortedMap<String, Long> sizes(String folder) throws IOException {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        for (ListObjectsV2Response page : pages(folder)) {
+            page.contents().forEach(object -> sizes.put(nameIn(folder, object.key()), object.size()));
+        }
+        sizes.remove("");
+        return sizes;
+    }
+
+    private List<ListObjectsV2Response> pages(String folder) throws IOException {
         String start = prefix + folder + "/";
         return client.call(
                 "list",
@@ -74,15 +107,11 @@ final class BucketStore implements BackupStore {
                         .listObjectsV2Paginator(
                                 list -> list.bucket(bucket).prefix(start).delimiter("/"))
                         .stream()
-                        .flatMap(page -> Stream.concat(
-                                page.contents().stream().map(S3Object::key),
-                                page.commonPrefixes().stream().map(CommonPrefix::prefix)))
-                        .map(key -> key.substring(start.length()).replace("/", ""))
-                        // Some tools make an object for the folder itself.
-                        .filter(name -> !name.isEmpty())
-                        .distinct()
-                        .sorted()
                         .toList());
+    }
+
+    private String nameIn(String folder, String key) {
+        return key.substring((prefix + folder + "/").length()).replace("/", "");
     }
 
     /** Compares only the size: the name has the checksum, and a comparison of the bytes would download all tables for each backup. */
@@ -166,19 +195,29 @@ final class BucketStore implements BackupStore {
     }
 
     @Override
-    public long delete(String name) throws IOException {
-        String key = prefix + name;
-        long bytes = size(key);
-        client.call(
-                "delete",
-                key,
-                s3 -> s3.deleteObject(delete -> delete.bucket(bucket).key(key)));
-        return Math.max(0, bytes);
+    public void delete(List<String> names) throws IOException {
+        for (List<String> batch : Lists.partition(names, DELETED_AT_ONCE)) {
+            List<ObjectIdentifier> objects = batch.stream()
+                    .map(name -> ObjectIdentifier.builder().key(prefix + name).build())
+                    .toList();
+            DeleteObjectsResponse answer = client.call(
+                    "delete",
+                    prefix + batch.getFirst(),
+                    s3 -> s3.deleteObjects(request -> request.bucket(bucket)
+                            .delete(delete -> delete.objects(objects).quiet(true))));
+            // The request succeeds also when objects are refused.
+            for (S3Error refusal : answer.errors()) {
+                if (!"NoSuchKey".equals(refusal.code())) {
+                    throw new IOException("cannot delete s3://" + bucket + "/" + refusal.key() + ": the store answered "
+                            + refusal.code() + "; check the rights for this bucket");
+                }
+            }
+        }
     }
 
     /**
      * Takes the folder over. A bucket has no lock that ends with its process, so the process that came last wins: each writes a random id to the object {@code lock}, and
-     * stops when it reads another. A process that has just read its own id still writes one more file.
+     * stops when it reads another. A process that has just read its own id still writes one more file, however long that takes.
      */
     @Override
     public Lock lock(String folder) throws IOException {
@@ -189,8 +228,7 @@ final class BucketStore implements BackupStore {
             @Override
             public void check() throws IOException {
                 if (!Arrays.equals(read(name), id)) {
-                    throw new IOException("another process saves changes to " + locate(folder)
-                            + " now; run only one backup follow for it");
+                    throw new TakenOverException(locate(folder));
                 }
             }
         };

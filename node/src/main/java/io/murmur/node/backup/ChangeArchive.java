@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -45,7 +47,11 @@ public final class ChangeArchive {
     }
 
     private List<ChangeSegment> segments() throws IOException {
-        return store.list(folder).stream()
+        return segments(store.list(folder));
+    }
+
+    private List<ChangeSegment> segments(Collection<String> names) {
+        return names.stream()
                 .flatMap(name -> ChangeSegment.named(this, name).stream())
                 .toList();
     }
@@ -159,13 +165,12 @@ public final class ChangeArchive {
 
     /** Removes what no backup of this moment or a later one needs, and returns how many bytes that has made free. */
     long removeBefore(Instant backup) throws IOException {
-        List<ChangeSegment> all = segments();
-        long free = 0;
+        SortedMap<String, Long> sizes = store.sizes(folder);
+        List<ChangeSegment> all = segments(sizes.keySet());
         // The last one stays: it shows that none is missing behind it.
-        for (ChangeSegment old :
-                all.subList(0, Math.max(0, lastIndex(all, one -> !one.savedAt().isAfter(backup))))) {
-            free += store.delete(old.file());
-        }
-        return free;
+        List<ChangeSegment> old =
+                all.subList(0, Math.max(0, lastIndex(all, one -> !one.savedAt().isAfter(backup))));
+        store.delete(old.stream().map(ChangeSegment::file).toList());
+        return old.stream().mapToLong(one -> sizes.getOrDefault(one.name(), 0L)).sum();
     }
 }

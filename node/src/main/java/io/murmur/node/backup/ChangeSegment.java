@@ -62,13 +62,18 @@ public record ChangeSegment(
 
     /** Returns its name in the store. */
     String file() {
-        return archive.nameOf(String.format(
+        return archive.nameOf(name());
+    }
+
+    /** Returns its name in the archive's folder. */
+    String name() {
+        return String.format(
                 Locale.ROOT,
                 "%012d-%d-%d%s.gz",
                 number,
                 savedAt.toEpochMilli(),
                 completeUntil.toEpochMilli(),
-                startsOver ? "-all" : ""));
+                startsOver ? "-all" : "");
     }
 
     void write(Content content) throws IOException {

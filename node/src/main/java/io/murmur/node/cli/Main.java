@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The command line. Exit codes: 0 done, 1 the command failed, 2 it was wrong or could not start, 3 the node stopped by itself: for its disk, or
- * since it ran on a copy of another's data folder.
+ * since it ran on a copy of another's data folder, 4 another {@code backup follow} has taken over.
  */
 @Command(
         name = "murmur",

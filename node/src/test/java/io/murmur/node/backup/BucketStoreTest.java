@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,8 +41,17 @@ class BucketStoreTest {
         assertThat(Arrays.mismatch(store.read("tables/a"), bytes)).isEqualTo(-1);
         assertThat(store.has("tables/a", new SavedFile("a", size, 0))).isTrue();
         assertThat(store.has("tables/a", new SavedFile("a", size + 1, 0))).isFalse();
-        assertThat(store.delete("tables/a")).isEqualTo(size);
-        assertThat(store.delete("tables/a")).isZero();
+        assertThat(store.sizes("tables")).isEqualTo(Map.of("a", (long) size));
+        store.delete(List.of("tables/a", "tables/never"));
+        assertThat(store.sizes("tables")).isEmpty();
+    }
+
+    @Test
+    void aSchemeMayBeInUpperCase(TestBucket bucket) {
+        assertThatThrownBy(() -> BackupFolder.at(bucket.url("shop").replace("s3:", "S3:"))
+                        .read(null))
+                .hasMessage("there is no backup in " + bucket.url("shop/"));
+        assertThatThrownBy(() -> BackupFolder.at("HTTPS://host/shop")).hasMessageContaining("not at another URL");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchiver;
+import io.murmur.node.backup.TakenOverException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,11 +24,14 @@ import picocli.CommandLine.Spec;
         description = {
             "Save the changes to all caches beside the backups, every 2 s, until it is ended with Ctrl-C; then restore --to reaches any moment.",
             "",
-            "The first time all entries come first. The next time it goes on where it was. Run only one for a folder or bucket."
+            "The first time all entries come first. The next time it goes on where it was. Run only one for a folder or bucket.",
+            "",
+            "Exit code 1: it failed, and may be started again; 4: another one has taken the bucket over, so do not start it again."
         },
         footer = {"", "Example: ./murmur backup follow /backups/shop"})
 final class BackupFollowCommand implements Callable<Integer> {
 
+    private static final int TAKEN_OVER = 4;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration LOOK_FOR_CACHES = Duration.ofSeconds(30);
 
@@ -59,6 +63,9 @@ final class BackupFollowCommand implements Callable<Integer> {
                     warn("new caches are not followed yet: " + e.getMessage());
                 }
             }
+        } catch (TakenOverException e) {
+            warn(String.valueOf(e.getMessage()));
+            return TAKEN_OVER;
         } finally {
             for (ChangeArchiver archiver : followed.values()) {
                 archiver.close();

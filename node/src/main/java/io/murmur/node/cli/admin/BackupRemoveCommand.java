@@ -13,7 +13,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "remove",
         mixinStandardHelpOptions = true,
-        description = "Remove a backup, and the files that no other one in the folder needs.",
+        description =
+                "Remove a backup, and the files that no other one in the folder needs. Do not run it while a backup is made there.",
         footer = {"", "Example: ./murmur backup remove /backups/shop --backup 2026-12-01T03-00-00-000Z"})
 final class BackupRemoveCommand implements Callable<Integer> {
 

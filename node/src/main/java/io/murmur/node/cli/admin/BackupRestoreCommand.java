@@ -83,6 +83,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         BackupFolder backups = folder.open();
         Backup backup = moment == null || name != null ? backups.read(name) : backups.lastUntil(moment.toInstant());
+        if (cache != null && !backup.caches().findValuesAsText("name").contains(cache)) {
+            throw new IOException("the backup has no cache '" + cache + "'");
+        }
         List<ChangeArchive.Replay> replays = moment == null ? List.of() : replays(backups, backup, moment.toInstant());
         Set<String> startedOver = replays.stream()
                 .filter(ChangeArchive.Replay::startsOver)
@@ -164,16 +167,11 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 .path("caches")
                 .forEach(known -> there.add(known.path("name").asText()));
         int replicas = node.ring().path("replicas").asInt();
-        boolean isKnown = cache == null;
         for (JsonNode saved : backup.caches()) {
             String named = saved.path("name").asText();
-            isKnown |= named.equals(cache);
             if (isWanted(named) && !there.contains(named)) {
                 node.changeCache(creation(saved, replicas));
             }
-        }
-        if (!isKnown) {
-            throw new IOException("the backup has no cache '" + cache + "'");
         }
     }
 

@@ -42,6 +42,9 @@ final class BackupVerifyCommand implements Callable<Integer> {
         damaged.forEach(file -> out.println(file + " is damaged or missing"));
         out.println(backup.name() + ": " + (backup.files().size() - damaged.size()) + " of "
                 + backup.files().size() + " files are as they were written");
+        if (!damaged.isEmpty()) {
+            out.println(BackupFolder.REMEDY);
+        }
         List<String> faults = new ArrayList<>();
         for (ChangeArchive archive : backups.changes()) {
             faults.addAll(archive.faults());
