@@ -29,12 +29,20 @@ final class HashTree {
     private static final int WIDTH = 4;
     private static final int ENTRIES = 1;
     private static final int BYTES = 2;
+    private static final int TOGETHER = 64;
 
     private final List<Integer> replicas;
     private final BitSet known = new BitSet(Slots.COUNT);
 
     /** By place of the number of replicas: of each slot sum, entries and bytes, side by side, since a write changes all of them. */
     private final long[][] digests;
+
+    /** What is yet to be added, as in {@link #digests}, and where. A slot's digest is seldom in the processor's cache, and in one loop it waits for many at once. */
+    private final long[] waiting = new long[TOGETHER * WIDTH];
+
+    private final int[] waitingSlots = new int[TOGETHER];
+    private final int[] waitingPlaces = new int[TOGETHER];
+    private int waitingCount;
 
     HashTree(List<Integer> replicas) {
         this.replicas = replicas;
@@ -60,6 +68,7 @@ final class HashTree {
 
     /** A slot has been counted. */
     void know(int slot, SlotDigest[] byReplicas) {
+        addWaiting();
         for (int place = 0; place < byReplicas.length; place++) {
             digests[place][slot * WIDTH] = byReplicas[place].sum();
             digests[place][slot * WIDTH + ENTRIES] = byReplicas[place].entries();
@@ -70,14 +79,30 @@ final class HashTree {
 
     /** Adds to a slot that is known. */
     void add(int slot, int place, long sum, long moreEntries, long moreBytes) {
-        long[] all = digests[place];
-        all[slot * WIDTH] += sum;
-        all[slot * WIDTH + ENTRIES] += moreEntries;
-        all[slot * WIDTH + BYTES] += moreBytes;
+        waitingSlots[waitingCount] = slot;
+        waitingPlaces[waitingCount] = place;
+        waiting[waitingCount * WIDTH] = sum;
+        waiting[waitingCount * WIDTH + ENTRIES] = moreEntries;
+        waiting[waitingCount * WIDTH + BYTES] = moreBytes;
+        if (++waitingCount == TOGETHER) {
+            addWaiting();
+        }
+    }
+
+    private void addWaiting() {
+        for (int number = 0; number < waitingCount; number++) {
+            long[] all = digests[waitingPlaces[number]];
+            int at = waitingSlots[number] * WIDTH;
+            all[at] += waiting[number * WIDTH];
+            all[at + ENTRIES] += waiting[number * WIDTH + ENTRIES];
+            all[at + BYTES] += waiting[number * WIDTH + BYTES];
+        }
+        waitingCount = 0;
     }
 
     /** Of the keys of caches with at least so many replicas. */
     SlotDigest digest(int slot, int leastReplicas) {
+        addWaiting();
         long sum = 0;
         long count = 0;
         long weight = 0;

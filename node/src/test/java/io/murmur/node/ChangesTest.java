@@ -205,7 +205,6 @@ class ChangesTest {
         }
     }
 
-    /** One answer has no room for all of them. */
     /** So many at once mostly come with their values. */
     @Test
     void manyChangesAreToldInJavaAndOverHttp() throws Exception {
@@ -231,6 +230,7 @@ class ChangesTest {
         }
     }
 
+    /** One answer has no room for all of them. */
     @Test
     void largeValuesAreToldOneAfterTheOther() {
         Map<String, String> expected = new HashMap<>();

@@ -66,7 +66,7 @@ final class CasAcceptor implements Promises {
     private long @Nullable [] gone;
 
     /** By slot, the greatest timestamp of all cells that have come, and of all ballots that were asked for. */
-    private final long[] latest = new long[Slots.COUNT];
+    private final SlotMaximums latest;
 
     /** By slot, how many marks have come that evict. */
     private final int[] evictions = new int[Slots.COUNT];
@@ -124,7 +124,7 @@ final class CasAcceptor implements Promises {
      * @param greatestPromise the greatest timestamp that it knows to have been promised
      */
     CasAcceptor(HybridClock clock, Storage storage, long greatestTimestamp, long greatestPromise) {
-        Arrays.fill(latest, greatestTimestamp);
+        this.latest = new SlotMaximums(greatestTimestamp);
         this.clock = clock;
         this.storage = storage;
         this.leastFloor = greatestPromise;
@@ -146,8 +146,8 @@ final class CasAcceptor implements Promises {
 
     /** A cell of this version, or a ballot, has come for a key. */
     void came(Key key, Version version) {
-        if (!ClearMark.isKey(key) && Long.compareUnsigned(version.timestamp(), latest[key.slot()]) > 0) {
-            latest[key.slot()] = version.timestamp();
+        if (!ClearMark.isKey(key)) {
+            latest.add(key.slot(), version.timestamp());
         }
     }
 
@@ -157,10 +157,7 @@ final class CasAcceptor implements Promises {
      */
     @Nullable
     Version above(Key mark, Version version) {
-        long above = 0;
-        for (int slot = mark.slot(); slot <= ClearMark.lastSlot(mark); slot++) {
-            above = Long.compareUnsigned(latest[slot], above) > 0 ? latest[slot] : above;
-        }
+        long above = latest.of(mark.slot(), ClearMark.lastSlot(mark));
         return Long.compareUnsigned(version.timestamp(), above) > 0 ? null : new Version(above, NodeId.GREATEST);
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * count as done before it and overwritten at once.
  *
  * <p>A ring of the last arrivals, chained by the key's hash. What a key holds only grows, so going back from the latest arrival, the first that
- * is below a write's version ends the search. It costs a write a few stores into arrays; it is searched only for one that meets a
+ * is below a write's version ends the search. It costs a write a few stores into arrays; it is chained and searched only for one that meets a
  * greater cell. It grows as far as a few seconds of arrivals need, and then forgets the oldest.
  */
 final class RecentWrites {
@@ -84,6 +84,9 @@ final class RecentWrites {
     private int next = 1;
 
     private int size;
+    /** So many of the latest arrivals are in no chain yet. */
+    private int unchained;
+
     private long sinceNanos;
     private final Map<Name, Version> restamped = new LinkedHashMap<>();
     /** Writes that have counted though they were never held, since a greater one had come after they began. */
@@ -146,15 +149,24 @@ final class RecentWrites {
             makeRoom(arrivedNanos);
         }
         int at = next & (keys.length - 1);
-        long name = name(key);
-        int bucket = bucket(name);
-        keys[at] = name;
+        keys[at] = name(key);
         timestamps[at] = version.timestamp();
         nodes[at] = version.node().hashCode();
         times[at] = (arrivedNanos & ~FLAGS) | flags;
-        previous[at] = latest[bucket];
-        latest[bucket] = next++;
+        next++;
         size++;
+        unchained = Math.min(unchained + 1, size);
+    }
+
+    /** Returns the latest arrival in the chain of a name. */
+    private int latestOf(long name) {
+        for (; unchained > 0; unchained--) {
+            int at = (next - unchained) & (keys.length - 1);
+            int bucket = bucket(keys[at]);
+            previous[at] = latest[bucket];
+            latest[bucket] = next - unchained;
+        }
+        return latest[bucket(name)];
     }
 
     private void makeRoom(long nowNanos) {
@@ -187,10 +199,8 @@ final class RecentWrites {
             timestamps[to] = oldTimestamps[from];
             nodes[to] = oldNodes[from];
             times[to] = oldTimes[from];
-            int bucket = bucket(oldKeys[from]);
-            previous[to] = latest[bucket];
-            latest[bucket] = number;
         }
+        unchained = size;
     }
 
     /** Names of two keys differ, but for one pair in a few hundred billion. */
@@ -210,7 +220,7 @@ final class RecentWrites {
     /** Whether a write has counted here, when it came first, though a greater ballot has been promised since. */
     boolean hasCounted(Key key, Version version) {
         long name = name(key);
-        for (int number = latest[bucket(name)]; isKept(number); number = previous[number & (keys.length - 1)]) {
+        for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
             int at = number & (keys.length - 1);
             if (keys[at] == name && isOf(at, version)) {
                 return (times[at] & (WON | UNSETTLED)) == WON;
@@ -242,7 +252,7 @@ final class RecentWrites {
         boolean isOvertaken = false;
         boolean wasBefore = false;
         boolean isKnown = true;
-        for (int number = latest[bucket(name)]; isKept(number); number = previous[number & (keys.length - 1)]) {
+        for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
             int at = number & (keys.length - 1);
             if (keys[at] != name) {
                 continue;

@@ -6,7 +6,7 @@
  * <ul>
  *   <li>{@link io.murmur.quorum.QuorumShard}: a shard's replica and its coordinators, put together.
  *   <li>{@link io.murmur.quorum.Replica}: writes and reads on behalf of coordinators; {@link io.murmur.quorum.CasAcceptor}: what it has promised
- *       to atomic operations.
+ *       to atomic operations, and in {@link io.murmur.quorum.SlotMaximums} what has come.
  *   <li>{@link io.murmur.quorum.ParkedRequests}: requests that wait for the ring they were routed by.
  *   <li>{@link io.murmur.quorum.Coordinator}: checks a client's call and starts it.
  *   <li>{@link io.murmur.quorum.ClientOperation} (pure): what a client's atomic operation makes of a value.

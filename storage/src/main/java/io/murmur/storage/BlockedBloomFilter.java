@@ -64,6 +64,12 @@ final class BlockedBloomFilter implements KeyFilter {
         return missing == 0;
     }
 
+    @Override
+    public int touch(long hash) {
+        int first = firstWord(hash);
+        return words[first] + words[first + WORDS_PER_BLOCK - 1];
+    }
+
     /** The highest bits of a hash choose its block, and the lowest 40 its bits. */
     private int firstWord(long hash) {
         return (int) Math.unsignedMultiplyHigh(hash, words.length / WORDS_PER_BLOCK) * WORDS_PER_BLOCK;

@@ -12,4 +12,9 @@ interface KeyFilter {
      * @param hash the key's {@link KeyHash}, which is taken once for all tables
      */
     boolean mayHold(Key key, long hash);
+
+    /** Returns something that depends on the bits of a {@link KeyHash}, so that the processor has them. */
+    default int touch(long hash) {
+        return 0;
+    }
 }

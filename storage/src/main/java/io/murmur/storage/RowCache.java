@@ -4,6 +4,7 @@ import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,14 +182,20 @@ final class RowCache {
     /**
      * Has the processor's cache take in what these keys are going to need. A loop for each step of the way: within a loop no miss has to
      * wait for another.
+     *
+     * @param absent is shown most of the keys that are not held
      */
-    void expect(List<Key> keys) {
+    void expect(List<Key> keys, Consumer<Key> absent) {
         for (Key key : keys) {
             touched += index.touch(key);
         }
         for (Key key : keys) {
             int row = index.guess(key);
-            touched += row == Slabs.NONE ? 0 : rows.touch(row);
+            if (row == Slabs.NONE) {
+                absent.accept(key);
+            } else {
+                touched += rows.touch(row);
+            }
         }
     }
 

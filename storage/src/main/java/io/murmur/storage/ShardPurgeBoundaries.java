@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import io.murmur.kernel.PurgeBoundaries;
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.ring.Slots;
 import java.util.function.IntPredicate;
 
@@ -19,6 +20,9 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
     private final Host host;
     private final long[] counting = new long[Slots.COUNT];
     private final long[] noted = new long[Slots.COUNT];
+
+    /** None that counts is higher. Most cells are judged by this alone, and so without waiting for memory. */
+    private long highestEver = NONE;
 
     /** Whose purge boundaries they are. */
     interface Host {
@@ -50,12 +54,23 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
     void begin() {
         for (int slot = 0; slot < Slots.COUNT; slot++) {
             counting[slot] = owns.test(slot) ? slotMetadata.purgeBoundary(slot) : NONE;
+            highestEver = Math.max(highestEver, counting[slot]);
         }
     }
 
     @Override
     public long of(int slot) {
         return slotMetadata.isDamaged(slot) ? NONE : counting[slot];
+    }
+
+    /** As {@link PurgeBoundaries#isPast}, of a cell of a slot. */
+    boolean isPast(int slot, Cell cell) {
+        return PurgeBoundaries.isPast(cell, highestEver) && PurgeBoundaries.isPast(cell, of(slot));
+    }
+
+    /** As {@link PurgeBoundaries#isOlder}, of a cell of a slot. */
+    boolean isOlder(int slot, Cell cell) {
+        return PurgeBoundaries.isOlder(cell, highestEver) && PurgeBoundaries.isOlder(cell, of(slot));
     }
 
     @Override
@@ -92,6 +107,7 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
             }
         }
         if (highest > NONE) {
+            highestEver = Math.max(highestEver, highest);
             host.raised(firstSlot, lastSlot, highest);
         }
     }

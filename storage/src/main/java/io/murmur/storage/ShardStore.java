@@ -202,7 +202,7 @@ final class ShardStore implements Storage {
         if (slotMetadata.isDamaged(key.slot())) {
             refuse(then, StorageFault.DAMAGED, slotMetadata.lineOf(key.slot()));
         } else if (hasRoom(cell, then)) {
-            if (PurgeBoundaries.isOlder(cell, purgeBoundaries.of(key.slot())) && !ClearMark.isKey(key)) {
+            if (purgeBoundaries.isOlder(key.slot(), cell) && !ClearMark.isKey(key)) {
                 late.begin(key, ticket -> cells.find(key, held -> decide(ticket, held, cell, durability, then)));
             } else {
                 log(key, cell, durability, then);

@@ -51,6 +51,9 @@ final class SlotMetadata {
     private final int[] leaving = new int[Slots.COUNT];
 
     private final AtomicIntegerArray refused = new AtomicIntegerArray(Slots.COUNT);
+    /** Whether any slot has ever been refused: until then no call has to wait for memory to tell it. */
+    private volatile boolean wasAnyRefused;
+
     private List<Loss> losses = List.of();
     private List<Runnable> whenWritten = new ArrayList<>();
     private long changes;
@@ -99,7 +102,7 @@ final class SlotMetadata {
                 durablePurgeBoundaries[slot] = purgeBoundary;
                 if (isDamaged) {
                     damaged.set(slot);
-                    refused.set(slot, 1);
+                    refuse(slot);
                 }
             }
         }
@@ -194,7 +197,12 @@ final class SlotMetadata {
 
     /** Whether the slot is to be refused. */
     boolean isDamaged(int slot) {
-        return refused.get(slot) != 0;
+        return wasAnyRefused && refused.get(slot) != 0;
+    }
+
+    private void refuse(int slot) {
+        wasAnyRefused = true;
+        refused.set(slot, 1);
     }
 
     /** Counts these slots as damaged at once, and asks for it to be made durable. */
@@ -202,7 +210,7 @@ final class SlotMetadata {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             damagedAgain.set(slot);
             damaged.set(slot);
-            refused.set(slot, 1);
+            refuse(slot);
             // Rebuilding brings what the other owners hold, however old.
             purgeBoundaries[slot] = PurgeBoundaries.NONE;
         }

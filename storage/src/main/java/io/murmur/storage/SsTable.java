@@ -156,6 +156,11 @@ final class SsTable {
         return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mayHold(key, hash);
     }
 
+    /** As {@link KeyFilter#touch}. */
+    int touchFilter(long hash) {
+        return filter.touch(hash);
+    }
+
     /** The cell held for a key; throws when the file is broken, which MapDB tells by any exception whatever. */
     @Nullable
     Cell get(Key key) throws IOException {

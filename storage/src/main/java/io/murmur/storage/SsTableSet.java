@@ -114,6 +114,18 @@ final class SsTableSet {
         return suspects(key, leastTimestamp, counters.bloomSkips::increment);
     }
 
+    /** Returns something that depends on what the filters say of these keys, so that the processor has it; see {@link RowCache#expect}. */
+    int touchFilters(List<Key> keys) {
+        long[] hashes = keys.stream().mapToLong(KeyHash::of).toArray();
+        int touched = 0;
+        for (SsTable table : tables) {
+            for (long hash : hashes) {
+                touched += table.touchFilter(hash);
+            }
+        }
+        return touched;
+    }
+
     private List<SsTable> suspects(Key key, long leastTimestamp, Runnable skipped) {
         List<SsTable> suspects = List.of();
         long hash = KeyHash.of(key);

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Visibility {
 
-    private final PurgeBoundaries purgeBoundaries;
+    private final ShardPurgeBoundaries purgeBoundaries;
     private final Clears clears;
 
-    Visibility(PurgeBoundaries purgeBoundaries, Clears clears) {
+    Visibility(ShardPurgeBoundaries purgeBoundaries, Clears clears) {
         this.purgeBoundaries = purgeBoundaries;
         this.clears = clears;
     }
@@ -35,20 +35,21 @@ final class Visibility {
         ReadOutcome.Found cleared = clears.of(key);
         return cleared.cell() == null
                         || (!cleared.cell().version().isOfNobody()
-                                && PurgeBoundaries.isPast(cleared.cell(), purgeBoundaries.of(key.slot())))
+                                && purgeBoundaries.isPast(key.slot(), cleared.cell()))
                 ? ReadOutcome.Found.NOTHING
                 : cleared;
     }
 
     /** Returns whether nobody sees the merge of all there is for a key. */
     boolean isHidden(Key key, Cell whole) {
-        return PurgeBoundaries.isPast(whole, purgeBoundaries.of(key.slot())) || clears.hides(key, whole);
+        return purgeBoundaries.isPast(key.slot(), whole) || clears.hides(key, whole);
     }
 
     /** Returns what is said to be held: what stands for a hidden cell is as great. */
     Cell shown(Key key, Cell whole) {
-        long purgeBoundary = purgeBoundaries.of(key.slot());
-        Cell seen = PurgeBoundaries.isPast(whole, purgeBoundary) ? PurgeBoundaries.tombstone(purgeBoundary) : whole;
+        Cell seen = purgeBoundaries.isPast(key.slot(), whole)
+                ? PurgeBoundaries.tombstone(purgeBoundaries.of(key.slot()))
+                : whole;
         Cell cleared = clears.of(key).cell();
         return cleared == null ? seen : Cell.mergePresent(seen, cleared);
     }

@@ -43,6 +43,9 @@ final class WholeCells {
     /** Look-ups and scans that wait for their tables. */
     int lookUps;
 
+    /** What was touched: else the compiler would see that it is not needed. */
+    long touched;
+
     /** Grows when a damaged table has been set aside: what was read of the tables before may be there no more. */
     long losses;
 
@@ -71,7 +74,7 @@ final class WholeCells {
     }
 
     void expect(List<Key> keys) {
-        hot.expect(keys);
+        hot.expect(keys, key -> {});
     }
 
     /** Shows writes in their order, each when what memory holds for its key has been brought near; see {@link RowCache#expect}. */
@@ -80,8 +83,10 @@ final class WholeCells {
             if (row.size() > 1) {
                 List<Key> keys = new ArrayList<>(row.size());
                 row.forEach(write -> keys.add(write.key()));
-                hot.expect(keys);
+                List<Key> cold = new ArrayList<>();
+                hot.expect(keys, cold::add);
                 memory.expect(keys);
+                touched += cold.isEmpty() ? 0 : tables.touchFilters(cold);
             }
             row.forEach(apply);
         }

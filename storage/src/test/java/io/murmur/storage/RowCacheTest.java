@@ -209,7 +209,7 @@ class RowCacheTest {
     void whatIsExpectedIsNotUsedByThat() {
         RowCache hot = new RowCache(200_000, new PackedCells());
         hot.put(number(0), live(100));
-        hot.expect(List.of(number(0), number(-7)));
+        hot.expect(List.of(number(0), number(-7)), key -> {});
         hot.put(number(1), live(100));
         hot.get(number(1));
         for (int i = 1_000; i < 5_000; i++) {

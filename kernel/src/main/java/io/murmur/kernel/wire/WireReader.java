@@ -1,6 +1,9 @@
 package io.murmur.kernel.wire;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -10,6 +13,9 @@ import java.util.Arrays;
  * {@link MalformedException} before it allocates. Reusable through {@link #reset}; not for use by several threads.
  */
 public final class WireReader {
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private byte[] bytes;
     private int position;
@@ -56,16 +62,16 @@ public final class WireReader {
 
     public int readInt() {
         require(4);
-        int value = ((bytes[position] & 0xFF) << 24)
-                | ((bytes[position + 1] & 0xFF) << 16)
-                | ((bytes[position + 2] & 0xFF) << 8)
-                | (bytes[position + 3] & 0xFF);
+        int value = (int) INTS.get(bytes, position);
         position += 4;
         return value;
     }
 
     public long readLong() {
-        return ((long) readInt() << 32) | (readInt() & 0xFFFFFFFFL);
+        require(8);
+        long value = (long) LONGS.get(bytes, position);
+        position += 8;
+        return value;
     }
 
     public long readVarint() {

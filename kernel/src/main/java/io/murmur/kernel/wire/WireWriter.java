@@ -1,6 +1,9 @@
 package io.murmur.kernel.wire;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +16,9 @@ import java.util.zip.Checksum;
  * {@link #clear()}; not for use by several threads.
  */
 public final class WireWriter {
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     /** A buffer that has grown beyond this for one large value is let go by {@link #clear()}. */
     private static final int KEPT_BYTES = 1 << 20;
@@ -127,15 +133,13 @@ public final class WireWriter {
 
     /** Overwrites four bytes written before. */
     void putInt(int at, int value) {
-        bytes[at] = (byte) (value >>> 24);
-        bytes[at + 1] = (byte) (value >>> 16);
-        bytes[at + 2] = (byte) (value >>> 8);
-        bytes[at + 3] = (byte) value;
+        INTS.set(bytes, at, value);
     }
 
     public void writeLong(long value) {
-        writeInt((int) (value >>> 32));
-        writeInt((int) value);
+        ensure(8);
+        LONGS.set(bytes, size, value);
+        size += 8;
     }
 
     /** Seven bits a byte, the lowest first; negative numbers take ten bytes. */
@@ -194,7 +198,6 @@ public final class WireWriter {
         writeBytes(end == utf8.length ? utf8 : Arrays.copyOf(utf8, end), mostBytes);
     }
 
-    /** Whether a byte of UTF-8 belongs to the character that began before it. */
     /** Writes all that another writer has, which shares nothing. */
     void writeAll(WireWriter other) {
         ensure(other.size);
@@ -202,6 +205,7 @@ public final class WireWriter {
         size += other.size;
     }
 
+    /** Whether a byte of UTF-8 belongs to the character that began before it. */
     private static boolean isContinuation(byte utf8) {
         return (utf8 & 0xC0) == 0x80;
     }
