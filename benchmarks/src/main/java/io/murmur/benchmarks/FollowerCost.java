@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example: ./murmur bench follower"})
 final class FollowerCost implements Callable<Integer> {
 
-    private static final int WARM_UP_ROUNDS = 8;
+    private static final int WARM_UP_ROUNDS = 24;
     private static final int ROUNDS = 16;
     private static final int WRITES = 50_000;
     private static final int IN_FLIGHT = 64;
