@@ -35,7 +35,7 @@ public final class ChangeJournals {
 
     /**
      * @param trackers makes trackers for followers
-     * @param keysWorthAReport an answer has the values of its keys when there are so many for each shard that is asked for that
+     * @param keysWorthAReport an answer has the values of its keys when there are so many for each reporting shard
      */
     public ChangeJournals(
             Clock clock,

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracker of changes to keys whose values clients of this node keep. It tells of each change as soon as no read can miss it, and of most changes once.
+ * Tracker of changes to keys whose values clients of this node keep or follow. It tells of each change as soon as no read can miss it, and of most changes once. For followers it can also {@link #read} what has changed.
  *
  * <p><b>The problem.</b> A client that keeps a value must hear when it is old. But any node may coordinate the write, and die in the midst of it; hints and repairs then bring
  * it to the owners. And a client that is told too early reads the old value once more, and keeps that.

@@ -160,6 +160,10 @@ final class RecentWrites {
 
     /** Returns the latest arrival in the chain of a name. */
     private int latestOf(long name) {
+        if (unchained == size) {
+            // What is in there may be so old that its numbers have come round again.
+            Arrays.fill(latest, next - size - 1);
+        }
         for (; unchained > 0; unchained--) {
             int at = (next - unchained) & (keys.length - 1);
             int bucket = bucket(keys[at]);
@@ -191,7 +195,6 @@ final class RecentWrites {
         times = new long[2 * former];
         previous = new int[2 * former];
         latest = new int[2 * former];
-        Arrays.fill(latest, next - size - 1);
         for (int number = next - size; number != next; number++) {
             int from = number & (former - 1);
             int to = number & (2 * former - 1);

@@ -43,8 +43,12 @@ class ChangeJournalTest {
         return last;
     }
 
+    private static GetChanges question(long id, long number, int most) {
+        return new GetChanges(1, 1, 1, "cache", id, number, most, GetChanges.ALL_SHARES, false);
+    }
+
     private ChangedKeys since(long id, long number, int most) {
-        return journal.answer(new GetChanges(1, 1, 1, "cache", id, number, most), Values.NONE);
+        return journal.answer(question(id, number, most), Values.NONE);
     }
 
     private void change(Key... keys) {
@@ -178,8 +182,7 @@ class ChangeJournalTest {
         change(A, B);
         Cell.Live large = new Cell.Live(Bench.version(1, SECOND), Cell.NEVER, new byte[1 << 20]);
         Optional<Value> value = Optional.of(new Value(large, large.version(), 2));
-        ChangedKeys told =
-                journal.answer(new GetChanges(1, 1, 1, "cache", last.journal(), last.number(), 10), key -> value);
+        ChangedKeys told = journal.answer(question(last.journal(), last.number(), 10), key -> value);
         assertThat(told.keys()).containsExactly(A);
         assertThat(told.values()).containsExactly(value);
         assertThat(since(told.journal(), told.number(), 10).keys()).containsExactly(B);
@@ -187,8 +190,8 @@ class ChangeJournalTest {
 
     @Test
     void onlyTheKeysOfOneAnswerCountAsRecentAndOnlyForASecond() {
-        GetChanges ofOne = new GetChanges(1, 1, 1, "cache", last.journal(), last.number(), 1);
-        GetChanges ofTen = new GetChanges(1, 1, 1, "cache", last.journal(), last.number(), 10);
+        GetChanges ofOne = question(last.journal(), last.number(), 1);
+        GetChanges ofTen = question(last.journal(), last.number(), 10);
         assertThat(journal.recentKeysFor(ofTen)).isZero();
         change(A);
         assertThat(journal.recentKeysFor(ofOne)).isOne();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ClientReply.Changed;
@@ -173,6 +174,25 @@ class SentTwiceTest {
 
         assertThat(writes.size()).isEqualTo(RecentWrites.MOST);
         assertThat(writes.past(KEY, first, origin(first, true))).isEqualTo(new RecentWrites.Past.Forgotten());
+    }
+
+    /** The memory grows and turns over meanwhile. */
+    @Test
+    void arrivalsAreFoundWhetherSearchesComeOftenOrSeldom() {
+        for (int every : new int[] {1, 700, RecentWrites.MOST + 1}) {
+            RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500));
+            for (int i = 1; i <= 2 * RecentWrites.MOST + 2; i++) {
+                writes.won(Key.of("cache", "key-" + i % 5000), version(NOW + i, SECOND), null, true, bench.nanos());
+                int earlier = Math.max(1, i - 6000);
+                if (i % every == 0) {
+                    Key key = Key.of("cache", "key-" + earlier % 5000);
+                    assertThat(writes.hasCounted(key, version(NOW + earlier, SECOND)))
+                            .isTrue();
+                    assertThat(writes.hasCounted(KEY, version(NOW + earlier, SECOND)))
+                            .isFalse();
+                }
+            }
+        }
     }
 
     // Coordinators of writes.

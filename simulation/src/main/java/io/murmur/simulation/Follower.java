@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Client that follows every change to a cache, by way of one node while that answers, and then of another. It must never be told of an older version of a key after a newer one, and when all has
- * come to rest it must know of each key what the cluster holds. A value that comes with its key is noted as a read at QUORUM, and so is checked as all reads are.
+ * come to rest it must know of each key what the cluster holds. Beside a {@link PlainLoad}, a value that comes with its key is noted as a read at QUORUM, and so is checked as all reads are.
  */
 final class Follower {
 

@@ -9,6 +9,12 @@ import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.List;
@@ -32,6 +38,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Mono;
 
 /** What an application gets that has the starter and says where the nodes are. */
 class MurmurAutoConfigurationTest {
@@ -69,6 +76,11 @@ class MurmurAutoConfigurationTest {
     /** What is slow. */
     static class People {
         private final AtomicInteger calls = new AtomicInteger();
+
+        @Cacheable(cacheNames = "people", key = "'mono-' + #id", sync = true)
+        public Mono<Person> findLater(int id) {
+            return Mono.fromSupplier(() -> new Person("person " + calls.incrementAndGet()));
+        }
 
         /** Its proxy has no fields. */
         public int calls() {
@@ -232,6 +244,36 @@ class MurmurAutoConfigurationTest {
                 .run(context -> assertThatThrownBy(
                                 () -> context.getBean(People.class).find(1))
                         .hasStackTraceContaining("need spring.murmur.caches.people.time-to-live"));
+    }
+
+    @Test
+    void whatAMonoGivesIsCached() {
+        connected().run(context -> {
+            People people = context.getBean(People.class);
+            Person first = people.findLater(1).block();
+
+            assertThat(people.findLater(1).block()).isNotNull().isEqualTo(first);
+            assertThat(people.calls()).isOne();
+        });
+    }
+
+    @Test
+    void callsAreSpansWhereThereIsOpenTelemetry() {
+        InMemorySpanExporter spans = InMemorySpanExporter.create();
+        OpenTelemetry telemetry = OpenTelemetrySdk.builder()
+                .setTracerProvider(SdkTracerProvider.builder()
+                        .addSpanProcessor(SimpleSpanProcessor.create(spans))
+                        .build())
+                .build();
+        connected().withBean(OpenTelemetry.class, () -> telemetry).run(context -> {
+            // A span may end a moment after its caller goes on, but before the client's next call does.
+            context.getBean(People.class).find(1);
+            context.getBean(People.class).find(1);
+
+            assertThat(spans.getFinishedSpanItems())
+                    .extracting(SpanData::getName)
+                    .contains("get people");
+        });
     }
 
     @Test

@@ -275,11 +275,6 @@ public sealed interface ClientRequest extends Message.Request {
 
         /** {@link #shares}: all keys are wanted. */
         public static final int ALL_SHARES = -1;
-
-        /** Asks for all keys, whatever the cache evicts. */
-        public GetChanges(long id, long epoch, long deadlineNanos, String cache, long journal, long number, int most) {
-            this(id, epoch, deadlineNanos, cache, journal, number, most, ALL_SHARES, false);
-        }
     }
 
     /** The most settings that can be said of a cache. */

@@ -33,7 +33,9 @@ class ChangePositionTest {
         Step step = ChangePosition.NOW.take(OTHER_JOURNAL);
 
         assertThat(step).isEqualTo(new Step(null, List.of(), new ChangePosition(8, 3, 9_000, Keys.NO_SLOT, null, 0)));
-        assertThat(next(step.next())).isEqualTo(new ClientRequest.GetChanges(1, 1, 1, "sessions", 8, 3, 10));
+        assertThat(next(step.next()))
+                .isEqualTo(new ClientRequest.GetChanges(
+                        1, 1, 1, "sessions", 8, 3, 10, ClientRequest.GetChanges.ALL_SHARES, false));
     }
 
     @Test
@@ -46,7 +48,9 @@ class ChangePositionTest {
         assertThat(middle.keys()).containsExactly(KEY);
         Step end = middle.next().take(new Keys(List.of(), Keys.NO_SLOT, null));
 
-        assertThat(next(end.next())).isEqualTo(new ClientRequest.GetChanges(1, 1, 1, "sessions", 8, 3, 10));
+        assertThat(next(end.next()))
+                .isEqualTo(new ClientRequest.GetChanges(
+                        1, 1, 1, "sessions", 8, 3, 10, ClientRequest.GetChanges.ALL_SHARES, false));
     }
 
     @Test

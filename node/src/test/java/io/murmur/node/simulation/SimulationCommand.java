@@ -77,6 +77,11 @@ final class SimulationCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (followed && (changes || kept)) {
+            System.err.println(
+                    "--followed goes with neither --changes nor --kept; the ring changes in every fifth seed");
+            return CommandLine.ExitCode.USAGE;
+        }
         int failed = seeds().execute(arguments.toArray(String[]::new));
         return failed == 0 ? 0 : 1;
     }
