@@ -46,8 +46,9 @@ class OperatorTest {
         return line.execute(all);
     }
 
+    /** As pages have it, from the control loop: that answers a change before it has handed the new ring to the other threads. */
     private static Ring ring(Node node) {
-        return Objects.requireNonNull(node.ringIfFormed());
+        return Objects.requireNonNull(node.engine().look(view -> view).join().ring());
     }
 
     private static void awaitMembers(Node node, int members) {
