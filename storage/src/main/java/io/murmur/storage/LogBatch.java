@@ -8,7 +8,9 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.wire.WireWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,11 @@ final class LogBatch {
 
     String faultDetail = "";
 
+    /** Those of the first writes. They are noted only when a read asks, and on the shard's thread, whoever has the batch. */
+    private final Set<Key> keys = new HashSet<>();
+
+    private int notedWrites;
+
     LogBatch(int shard) {
         this.shard = shard;
     }
@@ -56,6 +63,20 @@ final class LogBatch {
         LogFormat.writeEntry(bytes, key, cell);
         writes.add(new Waiting(key, cell, then));
         needsSync |= durability == Durability.FSYNC;
+    }
+
+    /** Returns whether a write of a key has yet to have its effect. On the shard's thread, at any time: the log does not look at {@link #writes}. */
+    boolean has(Key key) {
+        for (; notedWrites < writes.size(); notedWrites++) {
+            keys.add(writes.get(notedWrites).key());
+        }
+        return !keys.isEmpty() && keys.contains(key);
+    }
+
+    /** Its writes have had their effect: no read is to wait for them. */
+    void forgetKeys() {
+        keys.clear();
+        notedWrites = writes.size();
     }
 
     void promise(long timestamp, Consumer<PromiseOutcome> then) {
@@ -86,6 +107,7 @@ final class LogBatch {
     void clear() {
         bytes.clear();
         writes.clear();
+        notedWrites = 0;
         promises.clear();
         promised = 0;
         settled.clear();

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * be read by others.
  */
 final class PackedCells {
+    /** So many bytes each packed record begins with. */
+    static final int BODY_AT = 16;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -39,7 +41,6 @@ final class PackedCells {
     private static final int NODE_AT = 8;
     private static final int CACHE_AT = 10;
     private static final int STATE_AT = 12;
-    private static final int BODY_AT = 16;
 
     private static final int KEY_MASK = (1 << 17) - 1;
     private static final int KIND_SHIFT = 17;
@@ -54,6 +55,7 @@ final class PackedCells {
     private static final int LARGEST_PACKED_VALUE = 2048;
 
     private static final int ARRAY_HEADER_BYTES = 16;
+    private static final int CACHE_LINE_BYTES = 64;
 
     /** Of a key, a cell, a version and an array for each of key and value. */
     private static final int WHOLE_OVERHEAD_BYTES = 144;
@@ -125,6 +127,11 @@ final class PackedCells {
         return kind(state) != TOMBSTONE
                 && cell instanceof Cell.Live live
                 && Arrays.equals(packed, from, from + (state >>> VALUE_SHIFT), live.value(), 0, live.value().length);
+    }
+
+    /** Returns where the key of a record ends, of which the first {@link #BODY_AT} bytes are enough. */
+    static int keyEnd(byte[] packed) {
+        return valueAt(state(packed));
     }
 
     private static int valueAt(int state) {
@@ -210,9 +217,11 @@ final class PackedCells {
         return new Key(cache(packed), Arrays.copyOfRange(packed, at, at + (state(packed) & KEY_MASK)));
     }
 
-    /** Returns something that depends on a record's key, if that is short, so that the processor has it. */
+    /** Returns something that depends on the bytes of a short record, so that the processor has them. */
     static int touch(@Nullable Object record) {
-        return record instanceof byte[] packed ? packed[Math.min(packed.length - 1, 2 * BODY_AT)] : 0;
+        return record instanceof byte[] packed
+                ? packed[Math.min(packed.length - 1, CACHE_LINE_BYTES)] + packed[packed.length - 1]
+                : 0;
     }
 
     /** The order of keys within a slot. */
@@ -227,6 +236,16 @@ final class PackedCells {
         int at = bodyAt(kind(state(packed)));
         byte[] name = key.bytes();
         return Arrays.compareUnsigned(packed, at, at + (state(packed) & KEY_MASK), name, 0, name.length);
+    }
+
+    /** The same for the keys of two records. */
+    int compareRecords(Object record, Object other) {
+        if (!(record instanceof byte[] one && other instanceof byte[] two)
+                || !cache(one).equals(cache(two))) {
+            return compareKeys(record, key(other));
+        }
+        return Arrays.compareUnsigned(
+                one, bodyAt(kind(state(one))), keyEnd(one), two, bodyAt(kind(state(two))), keyEnd(two));
     }
 
     /** As {@link Cell#compare}. */

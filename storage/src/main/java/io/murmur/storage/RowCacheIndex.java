@@ -37,7 +37,7 @@ final class RowCacheIndex {
         int hash(int record);
 
         /** Returns something that depends on a record's key, so that the processor has it. */
-        default int touch(int record) {
+        default int touchKey(int record) {
             return 0;
         }
     }
@@ -179,7 +179,7 @@ final class RowCacheIndex {
             depth++;
         }
         for (int record : segment.places) {
-            touched += record == Slabs.NONE ? 0 : records.touch(record);
+            touched += record == Slabs.NONE ? 0 : records.touchKey(record);
         }
         Segment zeros = new Segment(segment.depth + 1);
         Segment ones = new Segment(segment.depth + 1);

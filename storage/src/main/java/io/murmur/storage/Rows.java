@@ -118,9 +118,14 @@ final class Rows implements RowCacheIndex.Keys {
         return copy;
     }
 
-    @Override
-    public int touch(int row) {
+    /** Returns something that depends on a short row, so that the processor has it. */
+    int touch(int row) {
         return slabs.touch(row);
+    }
+
+    @Override
+    public int touchKey(int row) {
+        return slabs.touchHead(row);
     }
 
     /** Writes another cell of its key over a row, when it has just about the right length. */
@@ -145,7 +150,14 @@ final class Rows implements RowCacheIndex.Keys {
 
     @Override
     public int hash(int row) {
-        return records.hash(record(row));
+        if (has(row, ON_HEAP)) {
+            return records.hash(record(row));
+        }
+        // Without the value, most of which the processor then need not fetch.
+        copied = Slabs.NONE;
+        slabs.read(row, copy, PackedCells.BODY_AT);
+        slabs.read(row, copy, PackedCells.keyEnd(copy));
+        return records.hash(copy);
     }
 
     boolean has(int row, int flag) {

@@ -6,8 +6,6 @@ import io.murmur.kernel.Storage.WriteOutcome;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +21,6 @@ final class ShardLog {
     private final long maxPendingBytes;
     private final Runnable delivered;
     private final Runnable handOver = this::handOver;
-    /** For each key with writes in the log that are not applied yet, the batch of the last one. */
-    private final Map<Key, LogBatch> beingLogged = new HashMap<>();
     /** The batch of the last mark that is in the log and does not hide anything yet: reads of all keys wait for it. */
     private @Nullable LogBatch clearing;
 
@@ -69,7 +65,6 @@ final class ShardLog {
 
     void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
         filling.add(key, cell, durability, then);
-        beingLogged.put(key, filling);
         if (ClearMark.isKey(key)) {
             clearing = filling;
         }
@@ -104,12 +99,23 @@ final class ShardLog {
 
     /** Returns whether a read of the key has to wait. */
     boolean isUnderWay(Key key) {
-        return clearing != null || (!beingLogged.isEmpty() && beingLogged.containsKey(key));
+        return clearing != null || lastWith(key) != null;
+    }
+
+    /** Returns the batch of a key's last write that is not applied yet; null when there is none. */
+    private @Nullable LogBatch lastWith(Key key) {
+        if (filling.has(key)) {
+            return filling;
+        }
+        if (inFlight != null && inFlight.has(key)) {
+            return inFlight;
+        }
+        return applying != null && applying.has(key) ? applying : null;
     }
 
     /** Calls back when all that is under way for a key has its effect; at once when nothing is. */
     void whenApplied(Key key, Runnable then) {
-        LogBatch last = beingLogged.get(key);
+        LogBatch last = lastWith(key);
         if (clearing != null) {
             whenAllApplied(then);
         } else if (last == null) {
@@ -144,9 +150,7 @@ final class ShardLog {
         // First of all, so that the log is at work while this batch is applied.
         handOver();
         apply.run();
-        for (LogBatch.Waiting waiting : batch.writes) {
-            beingLogged.remove(waiting.key(), batch);
-        }
+        batch.forgetKeys();
         if (batch.equals(clearing)) {
             clearing = null;
         }

@@ -115,9 +115,19 @@ final class Slabs {
                 + slab.get(Math.min(offset + 2 * CACHE_LINE_BYTES, SLAB_BYTES - 1));
     }
 
+    /** Returns something that depends on the first byte of a row, so that the processor has it and what is right behind it. */
+    int touchHead(int row) {
+        return slab(row).get(offset(row));
+    }
+
+    /** Copies the first bytes of a row's room to the beginning of an array. */
+    void read(int row, byte[] into, int bytes) {
+        slab(row).get(offset(row) + HEADER_BYTES, into, 0, bytes);
+    }
+
     /** Copies all of a row's room to the beginning of an array. */
     void read(int row, byte[] into) {
-        slab(row).get(offset(row) + HEADER_BYTES, into, 0, room(row));
+        read(row, into, room(row));
     }
 
     /** Fills a row's room from the beginning of an array. */

@@ -4,10 +4,6 @@ import io.murmur.kernel.data.Key;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.Spliterator;
-import java.util.Spliterators;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +14,6 @@ final class SortedRecords {
 
     private static final int FIRST_LENGTH = 4;
     private static final int MAX_IN_CHUNK = 256;
-
-    /** Of a binary search; each further one has twice as many records, of which one is needed. */
-    private static final int TOUCHED_STEPS = 3;
 
     private final PackedCells records;
 
@@ -61,24 +54,6 @@ final class SortedRecords {
         }
         index = low;
         return null;
-    }
-
-    /** Returns something that depends on the places of the records, so that the processor has them. */
-    int touchPlaces() {
-        return lengths[0] + chunks[0].length;
-    }
-
-    /** Returns something that depends on the records that a {@link #seek} compares first, so that the processor has them. */
-    int touchRecords() {
-        return used == 1 ? touch(chunks[0], 0, lengths[0], TOUCHED_STEPS) : 0;
-    }
-
-    private static int touch(@Nullable Object[] chunk, int low, int high, int steps) {
-        int middle = (low + high) >>> 1;
-        int touched = low < high ? PackedCells.touch(chunk[middle]) : 0;
-        return steps > 1 && high - low > 1
-                ? touched + touch(chunk, low, middle, steps - 1) + touch(chunk, middle + 1, high, steps - 1)
-                : touched;
     }
 
     /** The last one whose first key is not greater; the first one when there is none. */
@@ -149,11 +124,6 @@ final class SortedRecords {
     /** All from the first on. */
     Iterator<Object> all() {
         return new Onward(0, 0);
-    }
-
-    /** All in their order. */
-    Stream<Object> stream() {
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(all(), Spliterator.ORDERED), false);
     }
 
     /** All behind a key. */

@@ -16,7 +16,8 @@
  *   <li>{@link io.murmur.storage.RowCache}: the cells that are answered from memory; {@link io.murmur.storage.RowCacheIndex} finds them; {@link
  *       io.murmur.storage.RowCacheUses}: which of them are used; {@link io.murmur.storage.Rows} and {@link io.murmur.storage.Slabs}: their bytes, outside the heap;
  *       {@link io.murmur.storage.IdleFlush}: that they are not in a memtable as well for long.
- *   <li>{@link io.murmur.storage.PackedCells}: cells in memory, in few bytes; {@link io.murmur.storage.SortedRecords}: those of a slot in
+ *   <li>{@link io.murmur.storage.PackedCells}: cells in memory, in few bytes; {@link io.murmur.storage.MemtableIndex}: how a memtable finds
+ *       them; {@link io.murmur.storage.SortedRecords}: those of a full slot in
  *       order.
  *   <li>{@link io.murmur.storage.SsTable}, {@link io.murmur.storage.SsTableMetadata}, {@link io.murmur.storage.SsTableWriter}, {@link
  *       io.murmur.storage.SsTableImage}, {@link io.murmur.storage.PagedVolume}: write-once MapDB files; {@link io.murmur.storage.SsTableKey}: keys in them.

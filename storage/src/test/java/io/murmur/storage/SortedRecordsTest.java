@@ -40,7 +40,7 @@ class SortedRecordsTest {
         }
 
         assertThat(keys(sorted.all())).containsExactlyElementsOf(expected.keySet());
-        assertThat(keys(sorted.stream().iterator())).containsExactlyElementsOf(expected.keySet());
+        assertThat(keys(sorted.all())).containsExactlyElementsOf(expected.keySet());
         expected.forEach((key, cell) -> {
             Object found = sorted.seek(key);
             assertThat(found).isNotNull();
