@@ -182,7 +182,10 @@ public final class TrainingRun implements AutoCloseable {
                 // Longer than in production, so that a machine that is busy with other things fails no call.
                 Map.entry("timeouts.read", "10s"),
                 Map.entry("timeouts.write", "10s"),
-                Map.entry("storage.row-cache-bytes", "16MiB"),
+                // So small that tables are flushed and merged and rows evicted: else all that writes is compiled again
+                // when that first happens.
+                Map.entry("storage.memtable-bytes", "512KiB"),
+                Map.entry("storage.row-cache-bytes", "1536KiB"),
                 Map.entry("storage.free-disk-floor", "0"));
         running.put(name, Node.start(ConfigurationReader.read(null, Map.of(), settings), (reason, cause) -> {
             throw new IllegalStateException(reason, cause);

@@ -2,6 +2,7 @@ package io.murmur.node.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Streams;
 import io.murmur.node.memory.HeapTrimmer;
 import java.io.File;
 import java.io.IOException;
@@ -193,9 +194,10 @@ public final class LocalCluster implements AutoCloseable {
                 .start();
     }
 
-    /** Those of this process, and the archive of a training run that the launcher has for nodes alone, not for who measures them. */
+    /** Those of this process, and the option and the archive of a training run that the launcher has for nodes alone, not for who measures them. */
     private static List<String> inheritedJvmFlags() {
-        return Stream.concat(
+        return Streams.concat(
+                        Stream.ofNullable(System.getProperty("murmur.node-option")),
                         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                                 .filter(flag -> flag.startsWith("-X") || flag.startsWith("--")),
                         Stream.ofNullable(System.getProperty("murmur.node-archive")))
