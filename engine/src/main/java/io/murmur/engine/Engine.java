@@ -16,9 +16,11 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Publication;
 import io.murmur.kernel.message.RingMessage;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.CacheChange;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
@@ -374,6 +376,12 @@ public final class Engine implements Receiver {
                 }
             }
             case PeerReply reply -> toAsker(from, reply);
+            case StoreWrites request -> {
+                if (ring() != null) {
+                    router.store(from, request);
+                }
+            }
+            case WritesStored reply -> toAsker(from, reply);
             case CompareDigests request -> {
                 if (ring() != null) {
                     router.compare(from, request);

@@ -6,6 +6,8 @@ import io.murmur.kernel.message.ClientReply.Result;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
@@ -81,6 +83,25 @@ final class ShardRouter {
                 whole.add(((ClientReply.One) part).result());
             });
         }
+    }
+
+    /** Hands each shard those of another node's writes that are its own. */
+    void store(NodeId from, StoreWrites request) {
+        BitSet asked = new BitSet();
+        request.writes()
+                .forEach(write -> asked.set(shardOfSlot.applyAsInt(write.key().slot())));
+        for (int index = asked.nextSetBit(0); index >= 0; index = asked.nextSetBit(index + 1)) {
+            EngineShard shard = shards.get(index);
+            StoreWrites own = asked.cardinality() == 1 ? request : ofShard(shard, request);
+            shard.loop().run(() -> shard.quorum().receive(from, own));
+        }
+    }
+
+    private StoreWrites ofShard(EngineShard shard, StoreWrites all) {
+        List<PeerRequest.Write> own = all.writes().stream()
+                .filter(write -> shardOf(write.key()).equals(shard))
+                .toList();
+        return new StoreWrites(all.id(), all.epoch(), all.deadlineNanos(), own);
     }
 
     /** Hands another node's reads to each shard that has some of their keys. */

@@ -1,6 +1,7 @@
 package io.murmur.kernel;
 
 import io.murmur.kernel.message.Message;
+import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.NodeId;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,8 +14,16 @@ import java.util.random.RandomGenerator;
  */
 public final class PeerCalls {
 
+    /** Of one request; one for each bit of a reply. */
+    public static final int MAX_PARTS = Long.SIZE;
+
     private static final int SHARD_BITS = 8;
     private static final long COUNT_MASK = 0x3FFF_FFFF_FFFFL;
+
+    /** Above the counter is the number of a part, from 1. */
+    private static final int PART_SHIFT = SHARD_BITS + Long.bitCount(COUNT_MASK);
+
+    private static final int PART_MASK = MAX_PARTS - 1;
 
     private final int shard;
     private final RingSource ring;
@@ -50,6 +59,20 @@ public final class PeerCalls {
         return (lastCount << SHARD_BITS) | shard;
     }
 
+    /**
+     * Returns the id of one of the requests that another one carries. Its answers go to whoever waits for the whole, until somebody waits for this part.
+     *
+     * @param part from 0, less than {@link #MAX_PARTS}
+     */
+    public static long partId(long id, int part) {
+        return id | (part + 1L) << PART_SHIFT;
+    }
+
+    /** Returns which part a {@link #partId} is of. */
+    public static int partOf(long partId) {
+        return (int) ((partId >>> PART_SHIFT) - 1) & PART_MASK;
+    }
+
     /** Has the answers to a request brought to somebody, in place of whoever waited for them before. */
     public void await(long id, Asker asker) {
         waiting.put(id >>> SHARD_BITS, asker);
@@ -73,9 +96,22 @@ public final class PeerCalls {
             ring.newerAt(from);
         }
         answers.computeIfAbsent(from, ignored -> new Count()).value++;
-        Asker asker = waiting.get(reply.id() >>> SHARD_BITS);
+        bring(from, reply);
+    }
+
+    private void bring(NodeId from, Message.Reply reply) {
+        long count = reply.id() >>> SHARD_BITS;
+        Asker asker = waiting.get(count);
+        if (asker == null) {
+            asker = waiting.get(count & COUNT_MASK);
+        }
         if (asker != null) {
             asker.answered(from, reply);
+        } else if (reply instanceof WritesStored many) {
+            // Its writes may have gone on by themselves.
+            for (long left = many.stored(); left != 0; left &= left - 1) {
+                bring(from, many.replyTo(Long.numberOfTrailingZeros(left)));
+            }
         }
     }
 
@@ -90,7 +126,7 @@ public final class PeerCalls {
         return waiting.size();
     }
 
-    /** Shows all who wait and are of a type, in the order in which they asked. Those whose wait ends meanwhile are left out. */
+    /** Shows all who wait and are of a type, in the order in which they asked, parts last. Those whose wait ends meanwhile are left out. */
     public <T extends Asker> void forEach(Class<T> type, Consumer<T> action) {
         long[] asked =
                 waiting.keySet().stream().mapToLong(Long::longValue).sorted().toArray();

@@ -8,6 +8,7 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerReply;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.transport.Connection;
@@ -144,6 +145,11 @@ final class PeerLinks implements Network, Liveness {
             return;
         }
         Link link = links.get(to);
+        if (link != null && message instanceof StoreWrites batch && link.line.connection.holdsBack(batch)) {
+            // Only those are to wait whose key a long message has.
+            batch.writes().forEach(write -> send(to, write));
+            return;
+        }
         boolean sent = (link != null && link.isReady())
                 ? link.send(message)
                 : (mayGoBack(message) && wayBack.answer(to, message));

@@ -16,7 +16,9 @@ import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.Trace;
+import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
@@ -97,6 +99,8 @@ final class FrameFuzzer {
                 new CompareDigests(
                         28, 1, deadline, List.of(new CompareDigests.Read(29, 1, key, true, Digest.of(live)))),
                 new DigestsCompared(28, 1, 1, 2),
+                new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
+                new WritesStored(30, 1, 1),
                 new PeerReply.Refused(18, 1, new Failure.BadRequest("no")));
     }
 

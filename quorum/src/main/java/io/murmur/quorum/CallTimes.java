@@ -94,7 +94,8 @@ final class CallTimes {
     Timer awaitOutcome(TraceRecorder track, Runnable sendAgain, Runnable expire) {
         long now = clock.monotonicNanos();
         long leftNanos = Math.max(0, track.deadlineNanos - now);
-        long patienceNanos = Math.max(SEND_AGAIN_NANOS, now - track.startedNanos);
+        long tookNanos = now - track.startedNanos;
+        long patienceNanos = Math.max(SEND_AGAIN_NANOS - tookNanos, tookNanos);
         return leftNanos <= patienceNanos
                 ? timers.after(Duration.ofNanos(leftNanos), expire)
                 : timers.after(Duration.ofNanos(patienceNanos), sendAgain);

@@ -55,6 +55,7 @@ final class Coordinator {
     final ReadRepairs repairs;
     final GroupChanges groups = new GroupChanges(this);
     final MemoryReads memoryReads;
+    final WriteBatches writeBatches;
     final SlowCalls slowCalls;
     final long readTimeoutNanos;
     private final ClientReplies replies;
@@ -84,6 +85,7 @@ final class Coordinator {
         this.repairs = new ReadRepairs(readTimeoutNanos);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
         this.memoryReads = new MemoryReads(this, replica);
+        this.writeBatches = new WriteBatches(this, replica);
         this.replies = new ClientReplies(environment, settings, slowCalls);
     }
 
@@ -167,15 +169,14 @@ final class Coordinator {
             fail(caller, new Failure.BadRequest("level ANY is for writes; read at ONE or above"), key);
             return;
         }
+        writeBatches.sendBeforeReading(key);
         ReplicaPlan placement = plans.placement(key, cache.replicas());
         boolean isSampled =
                 ReadCall.asksOneAlone(level) && environment.random().nextDouble() < settings.backgroundRepairShare();
         boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
-        boolean needsTrack =
-                isSampled || slowCalls.isSlow(0) || (request instanceof ClientRequest.Get get && get.traced());
         CasProposer underway = changes.isEmpty() ? null : changes.get(key);
         if (underway == null
-                && !needsTrack
+                && !(isSampled || needsTrack(request))
                 && memoryReads.take(key, level, placement, request.deadlineNanos(), isUse, caller)) {
             return;
         }
@@ -225,7 +226,7 @@ final class Coordinator {
                 asked,
                 sloppy,
                 cache,
-                version -> new Cell.Live(version, expiresAtMillis, value),
+                new WriteCall.Value(value, expiresAtMillis),
                 given,
                 writeTimeoutNanos,
                 caller);
@@ -291,7 +292,7 @@ final class Coordinator {
             @Nullable Level asked,
             boolean sloppy,
             CacheSettings cache,
-            PendingWrite.Content content,
+            WriteCall.Content content,
             @Nullable Origin given,
             long timeoutNanos,
             Caller caller) {
@@ -304,23 +305,37 @@ final class Coordinator {
             fail(caller, refusal, key);
             return;
         }
-        long deadlineNanos = times.deadline(request.deadlineNanos(), given);
-        TraceRecorder track = track(
-                kind, given == null ? sinceNanos : now(), deadlineNanos, key, level, placement, timeoutNanos, caller);
+        long startedNanos = given == null ? sinceNanos : now();
+        long leftNanos = Math.min(times.deadline(request.deadlineNanos(), given) - startedNanos, timeoutNanos);
+        WriteCall call = new WriteCall(
+                kind,
+                key,
+                level,
+                placement,
+                startedNanos,
+                startedNanos + leftNanos,
+                content,
+                times.aged(given),
+                caller);
         if (level.equals(Level.SERIAL)) {
-            Cell cell = content.of(given == null ? hybridClock.stamp() : given.version());
-            change(
-                    track,
-                    placement,
-                    SerialWrite.of(cell),
-                    new SerialWrite(this, track, cell.version()),
-                    times.aged(given));
+            Cell cell = content.of(call.origin(hybridClock).version());
+            TraceRecorder track = call.track(this);
+            change(track, placement, SerialWrite.of(cell), new SerialWrite(this, track, cell.version()), call.given());
             return;
         }
         // It is newer than the ballot promised ahead, which would only be refused.
         leases.drop(key);
-        memoryReads.send();
-        new PendingWrite(this, track, content, times.aged(given), placement, sloppy).start();
+        if (sloppy || needsTrack(request) || !writeBatches.take(call)) {
+            writeBatches.send();
+            call.start(this, sloppy);
+        }
+    }
+
+    private boolean needsTrack(ClientRequest request) {
+        return slowCalls.isSlow(0)
+                || (request instanceof ClientRequest.Get get && get.traced())
+                || (request instanceof ClientRequest.Put put && put.traced())
+                || (request instanceof ClientRequest.Delete delete && delete.traced());
     }
 
     /** @param sinceNanos from when its time counts */
@@ -421,7 +436,7 @@ final class Coordinator {
             call.fail(drift);
             return;
         }
-        memoryReads.send();
+        writeBatches.send();
         CasProposer underway = changes.get(track.key);
         if (underway == null) {
             CasProposer first = new CasProposer(this, track.key, placement, call);
@@ -471,6 +486,7 @@ final class Coordinator {
     /** A newer ring has been adopted: whatever it makes outdated is routed again, without waiting for refusals. */
     void ringChanged() {
         plans.ringChanged();
+        writeBatches.releaseAll();
         calls.forEach(Pending.class, Pending::ringChanged);
     }
 }

@@ -69,12 +69,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingWrite implements Pending {
 
-    /** The cell to be written, of any version; what was decided once, as the expiry, stays. */
-    @FunctionalInterface
-    interface Content {
-        Cell of(Version version);
-    }
-
     /** By one ring. */
     private static final int MAX_ROUNDS = 16;
 
@@ -100,9 +94,7 @@ final class PendingWrite implements Pending {
     final TraceRecorder track;
     final Origin origin;
     final boolean isSloppy;
-    private final Content content;
-    /** Whether a client may send it again. */
-    private final boolean isRepeatable;
+    private final WriteCall call;
 
     private WriteRound round;
     private int rounds;
@@ -111,21 +103,25 @@ final class PendingWrite implements Pending {
     private @Nullable Timer patience;
     private @Nullable Timer silence;
 
-    /** @param given by a client that may send the write again; null when nobody will */
+    /** @param placement by the ring of now, which may be a later one than the call's */
     PendingWrite(
             Coordinator coordinator,
             TraceRecorder track,
-            Content content,
-            @Nullable Origin given,
+            WriteCall call,
+            Origin origin,
             ReplicaPlan placement,
             boolean isSloppy) {
         this.coordinator = coordinator;
         this.track = track;
-        this.content = content;
-        this.isRepeatable = given != null;
-        this.origin = given == null ? new Origin(coordinator.hybridClock.stamp(), track.startedNanos, false) : given;
+        this.call = call;
+        this.origin = origin;
         this.isSloppy = isSloppy && !track.level.equals(Level.ANY);
-        this.round = new WriteRound(this, placement, content.of(origin.version()));
+        this.round = new WriteRound(this, placement, call.content().of(origin.version()));
+    }
+
+    /** Returns whether a client may send it again. */
+    private boolean isRepeatable() {
+        return call.given() != null;
     }
 
     @Override
@@ -162,7 +158,7 @@ final class PendingWrite implements Pending {
         long leftNanos = track.deadlineNanos - now;
         // Its version is of a moment ago, and would bury what its client has written since it gave up.
         boolean isHeldUp =
-                !isRepeatable && !ClearMark.isKey(track.key) && now - track.startedNanos > CasCall.UNNAMED_NANOS;
+                !isRepeatable() && !ClearMark.isKey(track.key) && now - track.startedNanos > CasCall.UNNAMED_NANOS;
         if (leftNanos <= 0 || isHeldUp) {
             end(new Failed(new Failure.Timeout(0, round.tally.required(), Effect.NONE)));
             return;
@@ -177,13 +173,25 @@ final class PendingWrite implements Pending {
         }
     }
 
+    /**
+     * Goes on with a write that has been sent to all its owners in a {@link WriteBatch}.
+     *
+     * @param holders those that have acknowledged it, who are too few
+     */
+    void goOn(long id, int holders) {
+        round = WriteRound.sent(this, round.placement, round.cell, id, holders);
+        rounds++;
+        coordinator.calls.await(id, this);
+        awaitOutcome();
+    }
+
     /** Nothing has been sent yet, so it is a new call but for its deadline. */
     private void startAgain() {
         ReplicaPlan now = coordinator.plans.placement(track.key, round.placement.replicas);
         if (!now.equals(round.placement)) {
             track.beginAgain(Reason.RING_CHANGE, now);
         }
-        new PendingWrite(coordinator, track, content, isRepeatable ? origin : null, now, isSloppy).start();
+        new PendingWrite(coordinator, track, call, call.origin(coordinator.hybridClock), now, isSloppy).start();
     }
 
     private void send() {
@@ -277,7 +285,7 @@ final class PendingWrite implements Pending {
         if (ClearMark.isKey(track.key)) {
             return Math.min(MAX_CLEAR_NANOS, (track.deadlineNanos - track.startedNanos) / CLEAR_SHARE);
         }
-        return isRepeatable ? MIN_WAIT_NANOS : MIN_PATIENCE_NANOS;
+        return isRepeatable() ? MIN_WAIT_NANOS : MIN_PATIENCE_NANOS;
     }
 
     private void restamp(Version greater, ReplicaPlan placement) {
@@ -295,12 +303,12 @@ final class PendingWrite implements Pending {
         }
         coordinator.counters.restamps++;
         coordinator.hybridClock.observe(greater);
-        nextRound(Reason.RESTAMP, placement, content.of(coordinator.hybridClock.stamp()));
+        nextRound(Reason.RESTAMP, placement, call.content().of(coordinator.hybridClock.stamp()));
     }
 
     /** Another coordinator has been here before. */
     private void goOnWith(Version version, ReplicaPlan placement) {
-        nextRound(Reason.RESTAMP, placement, content.of(version));
+        nextRound(Reason.RESTAMP, placement, call.content().of(version));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;
@@ -101,6 +102,16 @@ public final class QuorumShard {
             coordinator.leases.drop(write.key());
         }
         replica.handle(from, request, reply -> environment.network().send(from, reply));
+    }
+
+    /** A coordinator has many keys written, all of which are this shard's. */
+    public void receive(NodeId from, StoreWrites request) {
+        WriteAcknowledgements.serve(
+                environment,
+                replica,
+                from,
+                request,
+                reply -> environment.network().send(from, reply));
     }
 
     /** A coordinator asks for many keys, of which some may be this shard's. */
@@ -227,6 +238,7 @@ public final class QuorumShard {
      * for them. To be called once all calls have drained, and before the hints stop.
      */
     public void giveUpLateOwners() {
+        coordinator.writeBatches.releaseAll();
         coordinator.lateAcknowledgements.giveUpAll();
     }
 
@@ -236,6 +248,7 @@ public final class QuorumShard {
      * @param most of them
      */
     public List<Trace> underway(int most) {
+        coordinator.writeBatches.releaseAll();
         return Pending.underway(environment.calls(), environment.clock().monotonicNanos(), most);
     }
 

@@ -13,18 +13,13 @@ import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads of cells that this node holds, for which one other owner is asked in one message whether it holds the same. Nearly always it does, and soon: then they are answered. Any
  * other read goes on as a {@link PendingRead}, just as if it had been one from the beginning. Sets of reads are bits by their place.
  */
 final class ReadBatch implements PeerCalls.Asker {
-
-    private static final Logger LOG = LoggerFactory.getLogger(ReadBatch.class);
 
     final NodeId owner;
     private final Coordinator coordinator;
@@ -100,7 +95,9 @@ final class ReadBatch implements PeerCalls.Asker {
         } else if (reply instanceof PeerReply.Refused refused) {
             long all = unanswered;
             take(0, all, refused.epoch());
-            each(all, place -> tell(new PeerReply.Refused(asked.get(place).id(), refused.epoch(), refused.failure())));
+            Bits.forEach(
+                    all,
+                    place -> tell(new PeerReply.Refused(asked.get(place).id(), refused.epoch(), refused.failure())));
         }
     }
 
@@ -115,12 +112,12 @@ final class ReadBatch implements PeerCalls.Asker {
         release(coordinator.slowCalls.isSlow(tookNanos) ? same | others : others, false);
         long quick = same & kept;
         kept &= ~same;
-        each(same & ~quick, place -> {
+        Bits.forEach(same & ~quick, place -> {
             CompareDigests.Read read = asked.get(place);
             tell(new PeerReply.DigestReply(read.id(), epoch, read.expected(), PeerReply.Standing.FORGOTTEN));
         });
         LatencyWindow latency = coordinator.plans.latency(owner);
-        each(quick, place -> {
+        Bits.forEach(quick, place -> {
             MemoryReads.Read read = reads.get(place);
             latency.record(tookNanos);
             coordinator.ended();
@@ -137,7 +134,7 @@ final class ReadBatch implements PeerCalls.Asker {
     private void release(long some, boolean isLate) {
         long released = some & kept;
         kept &= ~some;
-        each(released, place -> {
+        Bits.forEach(released, place -> {
             MemoryReads.Read read = reads.get(place);
             coordinator.ended();
             TraceRecorder track = coordinator.track(
@@ -152,16 +149,5 @@ final class ReadBatch implements PeerCalls.Asker {
             new PendingRead(new ReadCall(coordinator, track, read.placement(), false, read.isUse()))
                     .goOn(asked.get(place).id(), read.cell(), owner, isLate);
         });
-    }
-
-    /** The reads are of many clients, and a mistake in answering one must not leave the others waiting for ever. */
-    private static void each(long places, IntConsumer action) {
-        for (long left = places; left != 0; left &= left - 1) {
-            try {
-                action.accept(Long.numberOfTrailingZeros(left));
-            } catch (RuntimeException e) {
-                LOG.error("a read has failed unexpectedly", e);
-            }
-        }
     }
 }

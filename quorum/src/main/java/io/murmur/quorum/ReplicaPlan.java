@@ -128,6 +128,11 @@ final class ReplicaPlan {
         return (1 << owners.size()) - 1;
     }
 
+    /** Returns this node's place as a set. For that it keeps no hint: what its own storage refused, a hint would not bring there. */
+    int own() {
+        return self < 0 ? 0 : 1 << self;
+    }
+
     int placeOf(NodeId node) {
         return owners.indexOf(node);
     }

@@ -159,6 +159,25 @@ final class TraceRecorder {
         numbers[(size - 1) * NUMBERS + 1] = begunMicros;
     }
 
+    /**
+     * When the call began, an owner was sent the cell.
+     *
+     * @param answeredNanos when it has said that it holds it, if it has
+     */
+    void writtenInBatch(NodeId owner, boolean isHeld, long answeredNanos) {
+        note(owner, Ask.WRITE, reason, begunMicros, isHeld ? Answer.Plain.HELD : Answer.Plain.NONE);
+        if (isHeld) {
+            numbers[(size - 1) * NUMBERS + 1] = microsAt(answeredNanos);
+        }
+    }
+
+    /** The call was answered, and soon, before it got this track. */
+    void endedInBatch() {
+        caller = null;
+        tookNanos = 0;
+        coordinator.ended();
+    }
+
     /** A write of a write's cell, or of what a read has found. */
     private Ask writeIsFor() {
         return kind == Trace.Kind.GET ? Ask.REPAIR : Ask.WRITE;

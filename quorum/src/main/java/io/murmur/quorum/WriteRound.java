@@ -59,15 +59,29 @@ final class WriteRound {
     private @Nullable Failure refusal;
 
     WriteRound(PendingWrite write, ReplicaPlan placement, Cell cell) {
+        this(write, placement, cell, write.coordinator.plans.alive(placement));
+    }
+
+    private WriteRound(PendingWrite write, ReplicaPlan placement, Cell cell, int alive) {
         this.write = write;
         this.coordinator = write.coordinator;
         this.track = write.track;
         this.placement = placement;
         this.cell = cell;
         this.requirement = placement.requirement(track.level);
-        this.alive = coordinator.plans.alive(placement);
+        this.alive = alive;
         this.standIns = write.isSloppy ? new FallbackNodes(placement, track.level, coordinator.plans::isAlive) : null;
         this.tally = new ResponseTracker(placement, requirement, possible());
+    }
+
+    /** Returns one that has been sent to all owners under an id, and that some have acknowledged. */
+    static WriteRound sent(PendingWrite write, ReplicaPlan placement, Cell cell, long id, int holders) {
+        WriteRound round = new WriteRound(write, placement, cell, placement.all());
+        round.id = id;
+        round.isSent = true;
+        round.holders = holders;
+        Bits.forEach(holders, round.tally::acknowledge);
+        return round;
     }
 
     /** The owners that are alive and those that somebody stands in for. */
@@ -155,9 +169,9 @@ final class WriteRound {
     void send() {
         isSent = true;
         id = coordinator.calls.open(write);
-        ask(alive & ~own(), track.reason());
+        ask(alive & ~placement.own(), track.reason());
         // The own copy last: it may answer at once, and that may end the round or begin the next.
-        ask(own(), track.reason());
+        ask(placement.own(), track.reason());
         if (write.doHintsCount() && write.isIn(this)) {
             hintAndCount(placement.all() & ~alive);
             write.advance();
@@ -171,7 +185,7 @@ final class WriteRound {
 
     /** To those who have not answered, under the same id. */
     void sendAgain() {
-        ask(alive & ~holders & ~refusing & ~own(), Reason.REPLACEMENT);
+        ask(alive & ~holders & ~refusing & ~placement.own(), Reason.REPLACEMENT);
     }
 
     private void ask(int owners, Reason why) {
@@ -225,7 +239,7 @@ final class WriteRound {
 
     /** Keeps hints that count: at the level ANY. */
     private void hintAndCount(int absent) {
-        int places = absent & ~hinted & ~own();
+        int places = absent & ~hinted & ~placement.own();
         hinted |= places;
         hintsAwaited += Integer.bitCount(places);
         for (int place = 0; place < placement.size(); place++) {
@@ -249,14 +263,9 @@ final class WriteRound {
         int silent = placement.all() & ~holders & ~hinted & ~spared;
         if (write.isSloppy) {
             callIn(silent & alive & ~refusing & ~standInsAwaited & ~stoodInFor);
-        } else if ((silent & ~own()) != 0) {
-            hintAndCount(Integer.lowestOneBit(silent & ~own()));
+        } else if ((silent & ~placement.own()) != 0) {
+            hintAndCount(Integer.lowestOneBit(silent & ~placement.own()));
         }
-    }
-
-    /** This node's place, for which it keeps no hint: what its own storage refused, a hint would not bring there. */
-    private int own() {
-        return placement.self < 0 ? 0 : 1 << placement.self;
     }
 
     // ---- what is answered
@@ -382,7 +391,7 @@ final class WriteRound {
      * @param isExpired whether that time is over
      */
     void leave(boolean isExpired) {
-        int missing = isSent ? placement.all() & ~holders & ~spared & ~stoodInFor & ~hinted & ~own() : 0;
+        int missing = isSent ? placement.all() & ~holders & ~spared & ~stoodInFor & ~hinted & ~placement.own() : 0;
         int silent = isExpired ? 0 : missing & ((alive & ~refusing) | standInsAwaited);
         if (silent == 0) {
             close();

@@ -23,6 +23,7 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
@@ -213,7 +214,11 @@ final class Bench {
 
     final HandHints hints = new HandHints();
     final HandStorage storage = new HandStorage();
+
+    /** With each write of a batch as a message of its own. */
     final List<Sent> sent = new ArrayList<>();
+
+    final List<Sent> batches = new ArrayList<>();
     final List<ClientReply> replies = new ArrayList<>();
     final Set<NodeId> dead = new HashSet<>();
     /** Whom the node was told to ask for a newer ring. */
@@ -263,7 +268,7 @@ final class Bench {
                 SELF,
                 clock,
                 time,
-                (to, message) -> sent.add(new Sent(to, message)),
+                this::send,
                 calls,
                 storage,
                 node -> !dead.contains(node),
@@ -277,6 +282,15 @@ final class Bench {
                 shares,
                 greatestTimestamp,
                 0);
+    }
+
+    private void send(NodeId to, Message message) {
+        if (message instanceof StoreWrites batch) {
+            batches.add(new Sent(to, batch));
+            batch.writes().forEach(write -> sent.add(new Sent(to, write)));
+        } else {
+            sent.add(new Sent(to, message));
+        }
     }
 
     long nanos() {
@@ -314,14 +328,22 @@ final class Bench {
     void receive(NodeId from, Message message) {
         switch (message) {
             case PeerRequest request -> shard.receive(from, request);
+            case StoreWrites request -> shard.receive(from, request);
             case CompareDigests request -> shard.receive(from, request);
             case Message.Reply reply -> calls.receive(from, reply);
             default -> throw new AssertionError("nobody sends this here: " + message);
         }
     }
 
+    /** A write is the last of its turn, and so leaves at once. */
     void call(ClientRequest request) {
-        shard.coordinate(request, replies::add);
+        if (request instanceof ClientRequest.Put
+                || request instanceof ClientRequest.PutAll
+                || request instanceof ClientRequest.Delete) {
+            time.inOneTurn(() -> shard.coordinate(request, replies::add));
+        } else {
+            shard.coordinate(request, replies::add);
+        }
     }
 
     void put(String value, @Nullable Level level) {

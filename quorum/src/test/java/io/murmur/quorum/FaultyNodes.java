@@ -12,8 +12,8 @@ import io.murmur.kernel.Timers;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import java.time.Duration;
@@ -151,7 +151,8 @@ abstract class FaultyNodes {
             }
             switch (message) {
                 case PeerRequest request -> shard.receive(from, request);
-                case PeerReply reply -> calls.receive(from, reply);
+                case StoreWrites request -> shard.receive(from, request);
+                case Message.Reply reply -> calls.receive(from, reply);
                 default -> throw new AssertionError("nobody sends this here: " + message);
             }
         }

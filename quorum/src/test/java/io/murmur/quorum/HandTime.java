@@ -64,6 +64,21 @@ final class HandTime implements Timers {
         nanos = until;
     }
 
+    /** Does some work, and then what that has put off to the end of the turn; no other timer runs. */
+    void inOneTurn(Runnable work) {
+        long first = timersSet;
+        work.run();
+        timers.stream()
+                .filter(due -> due.order() >= first && due.atNanos() == nanos)
+                .sorted(timers.comparator())
+                .toList()
+                .forEach(due -> {
+                    if (timers.remove(due)) {
+                        due.task().run();
+                    }
+                });
+    }
+
     /** Stands still, as a frozen process does: no timer runs before the next {@link #pass}. */
     void freeze(Duration time) {
         nanos += time.toNanos();

@@ -39,6 +39,7 @@ class HeldUpTest {
         bench.freeze(Duration.ofMillis(1600));
 
         bench.shard.coordinate(write.apply(deadlineNanos), cameNanos, bench.replies::add);
+        bench.pass(Duration.ZERO);
 
         assertThat(bench.result(ClientReply.Failed.class).failure()).isEqualTo(NOT_DONE);
         assertThat(bench.sentTo(Bench.SECOND, PeerRequest.Write.class)).isEmpty();
@@ -50,6 +51,7 @@ class HeldUpTest {
         bench.freeze(Duration.ofMillis(400));
 
         bench.shard.coordinate(write.apply(deadlineNanos), cameNanos, bench.replies::add);
+        bench.pass(Duration.ZERO);
 
         assertThat(bench.sentTo(Bench.SECOND, PeerRequest.Write.class)).hasSize(1);
     }

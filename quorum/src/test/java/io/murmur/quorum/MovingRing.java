@@ -15,8 +15,8 @@ import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
@@ -109,7 +109,8 @@ final class MovingRing {
         void receive(NodeId from, Message message) {
             switch (message) {
                 case PeerRequest request -> shard.receive(from, request);
-                case PeerReply reply -> calls.receive(from, reply);
+                case StoreWrites request -> shard.receive(from, request);
+                case Message.Reply reply -> calls.receive(from, reply);
                 default -> throw new AssertionError("nobody sends this here: " + message);
             }
         }

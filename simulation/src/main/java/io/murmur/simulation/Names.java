@@ -19,9 +19,11 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Publication;
 import io.murmur.kernel.message.RingMessage;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -59,6 +61,9 @@ final class Names {
             case ClientReply reply -> of(reply);
             case PeerRequest request -> of(request);
             case PeerReply reply -> of(reply);
+            case StoreWrites request ->
+                "StoreWrites " + request.writes().stream().map(this::of).collect(Collectors.joining("; "));
+            case WritesStored reply -> "WritesStored " + Long.toBinaryString(reply.stored());
             case CompareDigests request ->
                 "CompareDigests "
                         + request.reads().stream()

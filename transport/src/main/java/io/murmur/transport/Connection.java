@@ -194,6 +194,11 @@ public final class Connection {
         return ready && out != null && out.send(message);
     }
 
+    /** Returns whether a message would have to wait for a long one that has one of its keys. */
+    public boolean holdsBack(Message message) {
+        return outbox != null && outbox.holdsBack(message);
+    }
+
     /** The number of the write in which the message sent last leaves; see {@link #mayHaveLeft}. */
     public long lastWrite() {
         return outbox == null ? 0 : outbox.lastWrite();

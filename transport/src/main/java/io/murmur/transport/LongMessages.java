@@ -5,6 +5,7 @@ import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
@@ -73,6 +74,9 @@ final class LongMessages {
     private static List<Key> keysOf(Message message) {
         if (message instanceof PeerRequest one) {
             return List.of(one.key());
+        }
+        if (message instanceof StoreWrites many) {
+            return many.writes().stream().map(PeerRequest.Write::key).toList();
         }
         if (message instanceof CompareDigests many) {
             return many.reads().stream().map(CompareDigests.Read::key).toList();

@@ -97,6 +97,11 @@ public final class Outbox {
         return true;
     }
 
+    /** Returns whether a message would have to wait for a long one that has one of its keys. */
+    boolean holdsBack(Message message) {
+        return longMessages.holdsBack(message);
+    }
+
     private void flushSoon() {
         if (!flushIsDue) {
             flushIsDue = true;

@@ -11,6 +11,7 @@ import io.murmur.kernel.message.CompareDigests;
 import io.murmur.kernel.message.Handshake;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.wire.MessageCodec;
@@ -146,10 +147,11 @@ class OutboxTest {
     }
 
     @Test
-    void manyReadsInOneMessageWaitForALongWriteOfOneOfTheirKeys() {
+    void manyReadsOrWritesInOneMessageWaitForALongWriteOfOneOfTheirKeys() {
         Digest digest = new Digest(new Version(1, new NodeId(1, 2)), 0);
         Message reads = new CompareDigests(
                 1, 1, Long.MAX_VALUE, List.of(new CompareDigests.Read(2, 1, key("long"), true, digest)));
+        Message writes = new StoreWrites(3, 1, Long.MAX_VALUE, List.of((PeerRequest.Write) write("long", 1)));
         LongMessages waiting = new LongMessages();
         WireWriter frame = new WireWriter();
         frame.writeLong(0);
@@ -157,8 +159,10 @@ class OutboxTest {
 
         waiting.add(write("other", 1), frame);
         assertThat(waiting.holdsBack(reads)).isFalse();
+        assertThat(waiting.holdsBack(writes)).isFalse();
         waiting.add(write("long", 1), frame);
         assertThat(waiting.holdsBack(reads)).isTrue();
+        assertThat(waiting.holdsBack(writes)).isTrue();
     }
 
     /** Else its node would take the long one for lost, and have its followers look through the cache. */

@@ -8,18 +8,20 @@ import io.murmur.kernel.Level;
 import io.murmur.kernel.PeerCalls;
 import io.murmur.kernel.RingSource;
 import io.murmur.kernel.Storage;
+import io.murmur.kernel.Timers;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.quorum.QuorumEnvironment;
 import io.murmur.quorum.QuorumSettings;
 import io.murmur.quorum.QuorumShard;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,7 +111,7 @@ record CallCost(int messages, int bytes) {
             QuorumEnvironment environment = new QuorumEnvironment(
                     self,
                     CLOCK,
-                    (delay, task) -> () -> {},
+                    this::after,
                     (to, message) -> send(self, to, message),
                     own,
                     new Memory(),
@@ -118,6 +120,14 @@ record CallCost(int messages, int bytes) {
                     rings,
                     Hints.NONE);
             return new QuorumShard(environment, QuorumSettings.of(Map.of(CACHE, CacheSettings.named(CACHE)), 0), 0, 0);
+        }
+
+        /** No time passes, but turns end. */
+        private Timers.Timer after(Duration delay, Runnable task) {
+            if (delay.isZero()) {
+                underWay.add(task);
+            }
+            return () -> underWay.remove(task);
         }
 
         private void send(NodeId from, NodeId to, Message message) {
@@ -129,7 +139,8 @@ record CallCost(int messages, int bytes) {
             underWay.add(() -> {
                 switch (message) {
                     case PeerRequest request -> receiver.receive(from, request);
-                    case PeerReply reply ->
+                    case StoreWrites request -> receiver.receive(from, request);
+                    case Message.Reply reply ->
                         Objects.requireNonNull(calls.get(to)).receive(from, reply);
                     default -> throw new IllegalStateException("not of a call: " + message);
                 }

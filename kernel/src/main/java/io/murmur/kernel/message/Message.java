@@ -11,7 +11,8 @@ public sealed interface Message
     long id();
 
     /** Asks for something before a deadline. */
-    sealed interface Request extends Message permits ClientRequest, PeerRequest, CompareDigests, SyncRequest {
+    sealed interface Request extends Message
+            permits ClientRequest, PeerRequest, StoreWrites, CompareDigests, SyncRequest {
 
         /**
          * The epoch the sender routed by: of a client's request that of its ring; between nodes, the epoch {@link
@@ -27,7 +28,7 @@ public sealed interface Message
     }
 
     /** Answers a request. */
-    sealed interface Reply extends Message permits ClientReply, PeerReply, DigestsCompared, SyncReply {
+    sealed interface Reply extends Message permits ClientReply, PeerReply, WritesStored, DigestsCompared, SyncReply {
 
         /** The epoch of the sender's ring: a greater one than the receiver's says that its ring is old. */
         long epoch();

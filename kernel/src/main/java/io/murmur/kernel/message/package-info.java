@@ -8,6 +8,7 @@
  *       grounds a client is let in.
  *   <li>{@link io.murmur.kernel.message.ClientRequest}, {@link io.murmur.kernel.message.ClientReply}: a client and its coordinator.
  *   <li>{@link io.murmur.kernel.message.PeerRequest}, {@link io.murmur.kernel.message.PeerReply}: a coordinator and an owner.
+ *   <li>{@link io.murmur.kernel.message.StoreWrites}, {@link io.murmur.kernel.message.WritesStored}: many writes of a coordinator in one message.
  *   <li>{@link io.murmur.kernel.message.CompareDigests}, {@link io.murmur.kernel.message.DigestsCompared}: many reads of a coordinator in one message.
  *   <li>{@link io.murmur.kernel.message.SyncRequest}, {@link io.murmur.kernel.message.SyncReply}: a node that catches up with an owner.
  *   <li>{@link io.murmur.kernel.message.RingMessage}, {@link io.murmur.kernel.message.Ballot}: how nodes agree on rings.

@@ -4,6 +4,7 @@ import io.murmur.kernel.Clock;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.Origin;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +20,20 @@ final class HeaderCodec {
     private static final int ORIGIN_AGAIN = 2;
     private static final int ORIGIN_OF_CELL = 4;
 
-    private final Clock clock;
+    private final LongSupplier nanos;
 
     HeaderCodec(Clock clock) {
-        this.clock = clock;
+        this(clock::monotonicNanos);
+    }
+
+    private HeaderCodec(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    /** Returns a codec for which it stays the present moment: the clock is read once for all requests in a message. */
+    HeaderCodec now() {
+        long now = nanos.getAsLong();
+        return new HeaderCodec(() -> now);
     }
 
     /**
@@ -40,7 +51,7 @@ final class HeaderCodec {
         if (!isFirst) {
             CellCodec.writeVersion(out, origin.version());
         }
-        long ageMicros = (clock.monotonicNanos() - origin.sinceNanos()) / 1000;
+        long ageMicros = (nanos.getAsLong() - origin.sinceNanos()) / 1000;
         out.writeCount(clamped(ageMicros), MAX_BUDGET_MICROS);
     }
 
@@ -55,7 +66,7 @@ final class HeaderCodec {
             throw new MalformedException("unknown kind of origin: " + flags);
         }
         Version version = isFirst && cell != null ? cell : CellCodec.readVersion(in);
-        long sinceNanos = clock.monotonicNanos() - in.readCount(MAX_BUDGET_MICROS) * 1000L;
+        long sinceNanos = nanos.getAsLong() - in.readCount(MAX_BUDGET_MICROS) * 1000L;
         return new Origin(version, sinceNanos, (flags & ORIGIN_AGAIN) != 0);
     }
 
@@ -63,7 +74,7 @@ final class HeaderCodec {
         out.writeByte(type);
         out.writeLong(request.id());
         out.writeVarint(request.epoch());
-        long budgetMicros = (request.deadlineNanos() - clock.monotonicNanos()) / 1000;
+        long budgetMicros = (request.deadlineNanos() - nanos.getAsLong()) / 1000;
         out.writeCount(clamped(budgetMicros), MAX_BUDGET_MICROS);
     }
 
@@ -74,7 +85,7 @@ final class HeaderCodec {
     }
 
     long readDeadline(WireReader in) {
-        return clock.monotonicNanos() + in.readCount(MAX_BUDGET_MICROS) * 1000L;
+        return nanos.getAsLong() + in.readCount(MAX_BUDGET_MICROS) * 1000L;
     }
 
     Origin readOperation(WireReader in) {

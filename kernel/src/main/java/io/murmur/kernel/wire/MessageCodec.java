@@ -12,9 +12,11 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Publication;
 import io.murmur.kernel.message.RingMessage;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.message.WritesStored;
 import java.util.zip.CRC32C;
 
 /**
@@ -24,8 +26,8 @@ import java.util.zip.CRC32C;
  */
 public final class MessageCodec {
 
-    /** The newest protocol version this code speaks: 12 since followers are told of values. */
-    public static final int PROTOCOL = 12;
+    /** The newest protocol version this code speaks: 13 since writes travel in batches. */
+    public static final int PROTOCOL = 13;
 
     /** Length and checksum. */
     public static final int HEADER_BYTES = 8;
@@ -116,10 +118,14 @@ public final class MessageCodec {
             PeerCodec.write(out, m, header);
         } else if (message instanceof PeerReply m) {
             PeerCodec.write(out, m);
+        } else if (message instanceof StoreWrites m) {
+            BatchCodec.write(out, m, header);
+        } else if (message instanceof WritesStored m) {
+            BatchCodec.write(out, m);
         } else if (message instanceof CompareDigests m) {
-            ComparisonCodec.write(out, m, header);
+            BatchCodec.write(out, m, header);
         } else if (message instanceof DigestsCompared m) {
-            ComparisonCodec.write(out, m);
+            BatchCodec.write(out, m);
         } else if (message instanceof RingMessage m) {
             RingMessageCodec.write(out, m);
         } else if (message instanceof SyncRequest m) {
@@ -153,8 +159,8 @@ public final class MessageCodec {
         if (ClientCodec.isReply(type)) {
             return ClientCodec.readReply(type, in.readLong(), in.readVarint(), in);
         }
-        if (ComparisonCodec.isType(type)) {
-            return ComparisonCodec.read(type, in, header);
+        if (BatchCodec.isType(type)) {
+            return BatchCodec.read(type, in, header);
         }
         if (type == PublicationCodec.TYPE) {
             return PublicationCodec.read(in);

@@ -125,11 +125,7 @@ final class PeerCodec {
 
     static PeerRequest readRequest(int type, long id, long epoch, long deadline, WireReader in, HeaderCodec header) {
         return switch (type) {
-            case WRITE -> {
-                Key key = CellCodec.readKey(in);
-                Cell cell = CellCodec.readCell(in);
-                yield new PeerRequest.Write(id, epoch, deadline, key, cell, header.readOrigin(in, cell.version()));
-            }
+            case WRITE -> readWrite(id, epoch, deadline, in, header);
             case HINT ->
                 new PeerRequest.Hint(
                         id, epoch, deadline, CellCodec.readNode(in), CellCodec.readKey(in), CellCodec.readCell(in));
@@ -156,6 +152,21 @@ final class PeerCodec {
                         FieldCodec.readOptionalVersion(in));
             default -> throw new MalformedException("not a request: " + type);
         };
+    }
+
+    /** Reads what must be a write, from its type on. */
+    static PeerRequest.Write readWrite(WireReader in, HeaderCodec header) {
+        int type = in.readByte();
+        if (type != WRITE) {
+            throw new MalformedException("not a write: " + type);
+        }
+        return readWrite(in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
+    }
+
+    private static PeerRequest.Write readWrite(long id, long epoch, long deadline, WireReader in, HeaderCodec header) {
+        Key key = CellCodec.readKey(in);
+        Cell cell = CellCodec.readCell(in);
+        return new PeerRequest.Write(id, epoch, deadline, key, cell, header.readOrigin(in, cell.version()));
     }
 
     static PeerReply readReply(int type, long id, long epoch, WireReader in) {

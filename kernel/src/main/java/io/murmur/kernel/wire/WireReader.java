@@ -21,6 +21,9 @@ public final class WireReader {
     private int position;
     private int end;
 
+    /** The last text of ASCII alone that was read. Most are the name of the same cache. */
+    private String lastText = "";
+
     public WireReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
     }
@@ -106,14 +109,30 @@ public final class WireReader {
     public String readText(int mostBytes) {
         int length = readCount(mostBytes);
         require(length);
+        if (isLastText(length)) {
+            position += length;
+            return lastText;
+        }
         for (int i = position; i < position + length; i++) {
             if (bytes[i] < 0) {
                 return readUtf8(length);
             }
         }
-        String text = new String(bytes, position, length, StandardCharsets.ISO_8859_1);
+        lastText = new String(bytes, position, length, StandardCharsets.ISO_8859_1);
         position += length;
-        return text;
+        return lastText;
+    }
+
+    private boolean isLastText(int length) {
+        if (length != lastText.length()) {
+            return false;
+        }
+        for (int i = 0; i < length; i++) {
+            if (bytes[position + i] != lastText.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private String readUtf8(int length) {

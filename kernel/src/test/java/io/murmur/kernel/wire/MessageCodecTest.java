@@ -66,8 +66,7 @@ class MessageCodecTest {
         assertThat(read)
                 .usingRecursiveComparison()
                 .withStrictTypeChecking()
-                .ignoringFields("deadlineNanos")
-                .ignoringFieldsMatchingRegexes(".*sinceNanos")
+                .ignoringFieldsMatchingRegexes(".*deadlineNanos", ".*sinceNanos")
                 .isEqualTo(message);
     }
 

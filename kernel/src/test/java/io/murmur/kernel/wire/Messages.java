@@ -32,10 +32,12 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Publication;
 import io.murmur.kernel.message.RingMessage;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.ClusterId;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
@@ -49,6 +51,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -322,6 +325,16 @@ final class Messages {
         kinds.put(
                 PeerReply.Refused.class,
                 Combinators.combine(longs(), longs(), failures()).as(PeerReply.Refused::new));
+        Arbitrary<PeerRequest.Write> batched =
+                Objects.requireNonNull(kinds.get(PeerRequest.Write.class)).map(PeerRequest.Write.class::cast);
+        kinds.put(
+                StoreWrites.class,
+                Combinators.combine(
+                                longs(), longs(), deadlines(), batched.list().ofMaxSize(5))
+                        .as(StoreWrites::new));
+        kinds.put(
+                WritesStored.class,
+                Combinators.combine(longs(), longs(), longs()).as(WritesStored::new));
         Arbitrary<CompareDigests.Read> compared = Combinators.combine(
                         longs(), longs(), keys(), Arbitraries.of(false, true), cells().map(Digest::of))
                 .as(CompareDigests.Read::new);

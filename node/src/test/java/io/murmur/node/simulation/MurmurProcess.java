@@ -31,6 +31,7 @@ import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.Member;
@@ -548,6 +549,7 @@ final class MurmurProcess implements SimulatedProcess {
                     serve(from, request);
                 }
             }
+            case StoreWrites batch when engine.ring() != null -> serve(from, batch);
             case SyncRequest request -> {
                 SyncRequest served = engine.ring() == null ? null : bug.inSyncRequest(request, from, environment);
                 if (served != null) {
@@ -583,6 +585,15 @@ final class MurmurProcess implements SimulatedProcess {
             asked.put(new Asked(from, request.id()), request);
             engine.receive(from, bug.inPeerRequest(request, new Rings()));
         }
+    }
+
+    private void serve(NodeId from, StoreWrites batch) {
+        List<PeerRequest.Write> writes = new ArrayList<>();
+        for (PeerRequest.Write write : batch.writes()) {
+            asked.put(new Asked(from, write.id()), write);
+            writes.add((PeerRequest.Write) bug.inPeerRequest(write, new Rings()));
+        }
+        engine.receive(from, new StoreWrites(batch.id(), batch.epoch(), batch.deadlineNanos(), writes));
     }
 
     private void takeReport(NodeId from, TrackingMessage.Changes report) {

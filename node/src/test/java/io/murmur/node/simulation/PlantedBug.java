@@ -6,6 +6,7 @@ import io.murmur.kernel.Clock;
 import io.murmur.kernel.Durability;
 import io.murmur.kernel.Hints;
 import io.murmur.kernel.Level;
+import io.murmur.kernel.PeerCalls;
 import io.murmur.kernel.PurgeBoundaries;
 import io.murmur.kernel.RingSource;
 import io.murmur.kernel.Storage;
@@ -21,10 +22,12 @@ import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.RingMessage;
+import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.message.TrackingMessage.AsOf;
+import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.ClusterId;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
@@ -254,6 +257,33 @@ enum PlantedBug {
                             message instanceof DigestsCompared said
                                     ? new DigestsCompared(said.id(), said.epoch(), said.same() | said.others(), 0)
                                     : message));
+        }
+    },
+
+    /** A batch of writes counts as stored by whomever it has been sent to. */
+    COUNT_A_BATCH_WHEN_IT_IS_SENT {
+        @Override
+        NodeEnvironment inEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                environment.network().send(to, message);
+                if (message instanceof StoreWrites batch) {
+                    environment
+                            .shard()
+                            .execute(() -> process.receive(to, new WritesStored(batch.id(), batch.epoch(), -1L)));
+                }
+            });
+        }
+    },
+
+    /** A write of a batch that has met a greater cell becomes a bit like the others. */
+    COUNT_A_SUPERSEDED_WRITE_OF_A_BATCH {
+        @Override
+        void inReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> then) {
+            boolean isPart = PeerCalls.partId(reply.id(), PeerCalls.partOf(reply.id())) == reply.id();
+            then.accept(
+                    isPart && reply instanceof PeerReply.WriteReply
+                            ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
+                            : reply);
         }
     },
 

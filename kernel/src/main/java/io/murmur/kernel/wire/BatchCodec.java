@@ -1,0 +1,85 @@
+package io.murmur.kernel.wire;
+
+import io.murmur.kernel.PeerCalls;
+import io.murmur.kernel.message.CompareDigests;
+import io.murmur.kernel.message.DigestsCompared;
+import io.murmur.kernel.message.Message;
+import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
+import io.murmur.kernel.message.WritesStored;
+
+/** Codec of many reads or many writes in one message, and of the replies. */
+final class BatchCodec {
+
+    private static final int COMPARE = 36;
+    private static final int COMPARED = 49;
+    private static final int STORE = 37;
+    private static final int STORED = 38;
+
+    private BatchCodec() {}
+
+    static boolean isType(int type) {
+        return type == COMPARE || type == COMPARED || type == STORE || type == STORED;
+    }
+
+    static void write(WireWriter out, CompareDigests request, HeaderCodec header) {
+        header.writeRequest(out, COMPARE, request);
+        out.writeCount(request.reads().size(), CompareDigests.MAX_READS);
+        for (CompareDigests.Read read : request.reads()) {
+            out.writeLong(read.id());
+            out.writeVarint(read.epoch());
+            CellCodec.writeKey(out, read.key());
+            FieldCodec.writeBoolean(out, read.isUse());
+            CellCodec.writeDigest(out, read.expected());
+        }
+    }
+
+    static void write(WireWriter out, DigestsCompared reply) {
+        HeaderCodec.writeReply(out, COMPARED, reply);
+        out.writeLong(reply.same());
+        out.writeLong(reply.others());
+    }
+
+    static void write(WireWriter out, StoreWrites request, HeaderCodec header) {
+        HeaderCodec now = header.now();
+        now.writeRequest(out, STORE, request);
+        out.writeCount(request.writes().size(), PeerCalls.MAX_PARTS);
+        for (PeerRequest.Write write : request.writes()) {
+            PeerCodec.write(out, write, now);
+        }
+    }
+
+    static void write(WireWriter out, WritesStored reply) {
+        HeaderCodec.writeReply(out, STORED, reply);
+        out.writeLong(reply.stored());
+    }
+
+    static Message read(int type, WireReader in, HeaderCodec header) {
+        long id = in.readLong();
+        long epoch = in.readVarint();
+        return switch (type) {
+            case COMPARE ->
+                new CompareDigests(
+                        id,
+                        epoch,
+                        header.readDeadline(in),
+                        FieldCodec.readList(in, CompareDigests.MAX_READS, BatchCodec::readOne));
+            case COMPARED -> new DigestsCompared(id, epoch, in.readLong(), in.readLong());
+            case STORE -> readWrites(id, epoch, in, header.now());
+            default -> new WritesStored(id, epoch, in.readLong());
+        };
+    }
+
+    private static StoreWrites readWrites(long id, long epoch, WireReader in, HeaderCodec now) {
+        return new StoreWrites(
+                id,
+                epoch,
+                now.readDeadline(in),
+                FieldCodec.readList(in, PeerCalls.MAX_PARTS, from -> PeerCodec.readWrite(from, now)));
+    }
+
+    private static CompareDigests.Read readOne(WireReader in) {
+        return new CompareDigests.Read(
+                in.readLong(), in.readVarint(), CellCodec.readKey(in), in.readBoolean(), CellCodec.readDigest(in));
+    }
+}

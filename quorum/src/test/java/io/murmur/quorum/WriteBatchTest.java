@@ -1,0 +1,316 @@
+package io.murmur.quorum;
+
+import static io.murmur.quorum.Bench.KEY;
+import static io.murmur.quorum.Bench.SECOND;
+import static io.murmur.quorum.Bench.SELF;
+import static io.murmur.quorum.Bench.THIRD;
+import static io.murmur.quorum.Bench.WALL_MILLIS;
+import static io.murmur.quorum.Bench.live;
+import static io.murmur.quorum.Bench.version;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.murmur.kernel.Level;
+import io.murmur.kernel.PeerCalls;
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import io.murmur.kernel.message.ClientReply;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.CompareDigests;
+import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.message.PeerReply;
+import io.murmur.kernel.message.PeerRequest;
+import io.murmur.kernel.message.StoreWrites;
+import io.murmur.kernel.message.Trace;
+import io.murmur.kernel.message.WritesStored;
+import io.murmur.kernel.ring.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Writes of one turn, which go to each owner in one message, and what the owner does with them. */
+class WriteBatchTest {
+
+    private static final Duration UNTIL_RELEASED = Duration.ofNanos(WriteBatch.MAX_NANOS);
+    private static final Duration PAST_ALL_DEADLINES = Duration.ofSeconds(6);
+
+    private Bench bench = new Bench();
+
+    private static Key key(int number) {
+        return Key.of("cache", "key-" + number);
+    }
+
+    /** Leaves the turn open. */
+    private void put(int number, int valueBytes, Level level) {
+        bench.shard.coordinate(
+                new ClientRequest.Put(number, 1, bench.inFiveSeconds(), key(number), new byte[valueBytes], 0, level),
+                bench.replies::add);
+    }
+
+    /** Returns the id of their batch. */
+    private long write(int count, Level level) {
+        IntStream.range(0, count).forEach(number -> put(number, 1, level));
+        bench.pass(Duration.ZERO);
+        return batchesTo(SECOND).getLast().id();
+    }
+
+    private List<StoreWrites> batchesTo(NodeId owner) {
+        return bench.batches.stream()
+                .filter(sent -> sent.to().equals(owner))
+                .map(sent -> (StoreWrites) sent.message())
+                .toList();
+    }
+
+    private void stored(NodeId owner, long id, long bits) {
+        bench.receive(owner, new WritesStored(id, 1, bits));
+    }
+
+    private List<Long> written() {
+        return bench.replies.stream()
+                .filter(reply -> ((ClientReply.One) reply).result() instanceof ClientReply.Written)
+                .map(ClientReply::id)
+                .toList();
+    }
+
+    private void assertNothingIsLeft() {
+        bench.pass(PAST_ALL_DEADLINES);
+        assertThat(bench.shard.pendingCalls()).isZero();
+        assertThat(bench.calls.size()).isZero();
+    }
+
+    @Test
+    void eachWriteIsAnsweredWhenItsOwnLevelIsMet() {
+        put(0, 1, Level.QUORUM);
+        put(1, 1, Level.ALL);
+        put(2, 1, Level.QUORUM);
+        assertThat(bench.sent).isEmpty();
+        bench.pass(Duration.ZERO);
+        long id = batchesTo(SECOND).getFirst().id();
+        assertThat(bench.batches).hasSize(2);
+        assertThat(bench.shard.pendingCalls()).isEqualTo(3);
+
+        stored(SECOND, id, 0b011);
+        stored(SECOND, id, 0b011);
+        assertThat(written()).containsExactly(0L);
+        stored(THIRD, id, 0b111);
+        assertThat(written()).containsExactly(0L, 1L, 2L);
+        stored(SECOND, id, 0b100);
+
+        assertThat(bench.calls.size()).isZero();
+        assertNothingIsLeft();
+        assertThat(bench.replies).hasSize(3);
+        assertThat(bench.hints.asked).isEmpty();
+    }
+
+    @Test
+    void whoWasNotAskedDoesNotCount() {
+        long id = write(1, Level.QUORUM);
+
+        stored(Layouts.node(9), id, 1);
+        stored(SECOND, id, 0b10);
+        bench.receive(SECOND, new PeerReply.WriteReply(PeerCalls.partId(id, 5), 1, null));
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void eachOwnerGetsTheWritesOfItsOwnKeys() {
+        bench = new Bench(Layouts.ring(6));
+        IntStream.range(0, 40).forEach(number -> put(number, 1, Level.ALL));
+        bench.pass(Duration.ZERO);
+
+        assertThat(bench.batches).hasSize(5);
+        for (Bench.Sent sent : bench.batches) {
+            StoreWrites batch = (StoreWrites) sent.message();
+            assertThat(batch.writes())
+                    .hasSizeLessThan(40)
+                    .allMatch(write -> bench.ring.isOwner(
+                            sent.to(), bench.ring.partitionOf(write.key().slot()), 3));
+            stored(sent.to(), batch.id(), -1L);
+        }
+        assertThat(written()).hasSize(40);
+    }
+
+    @Test
+    void aBatchIsBoundedByNumberAndByBytes() {
+        write(PeerCalls.MAX_PARTS + 1, Level.QUORUM);
+        IntStream.range(0, 7).forEach(number -> put(number, 8_000, Level.QUORUM));
+        bench.pass(Duration.ZERO);
+
+        assertThat(batchesTo(SECOND))
+                .extracting(batch -> batch.writes().size())
+                .containsExactly(PeerCalls.MAX_PARTS, 1, 6, 1);
+    }
+
+    @Test
+    void aWriteThatMeetsAGreaterCellIsStampedAnewAlone() {
+        long id = write(2, Level.ALL);
+        Version greater = version(WALL_MILLIS + 5, THIRD);
+
+        stored(SECOND, id, 0b11);
+        bench.receive(THIRD, new PeerReply.WriteReply(PeerCalls.partId(id, 0), 1, greater));
+        stored(THIRD, id, 0b10);
+
+        assertThat(written()).containsExactly(1L);
+        PeerRequest.Write again = bench.lastTo(SECOND, PeerRequest.Write.class);
+        assertThat(again.key()).isEqualTo(key(0));
+        assertThat(again.cell().version()).isGreaterThan(greater);
+        bench.acknowledge(SECOND);
+        bench.acknowledge(THIRD);
+        assertThat(written()).containsExactly(1L, 0L);
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void anOwnerThatStaysSilentGetsHintsOfWhatItHasNotAcknowledged() {
+        long id = write(3, Level.QUORUM);
+        stored(SECOND, id, 0b111);
+        stored(THIRD, id, 0b001);
+        bench.pass(UNTIL_RELEASED);
+        stored(THIRD, id, 0b100);
+
+        assertNothingIsLeft();
+        assertThat(bench.hints.asked)
+                .extracting(Bench.Hinted::owner, Bench.Hinted::key)
+                .containsExactly(tuple(THIRD, key(1)));
+    }
+
+    @Test
+    void aNodeThatStopsKeepsHintsForOwnersThatBatchesWaitFor() {
+        stored(SECOND, write(2, Level.QUORUM), 0b11);
+
+        bench.shard.giveUpLateOwners();
+
+        assertThat(bench.hints.owners()).containsExactly(THIRD, THIRD);
+    }
+
+    @Test
+    void noHintIsKeptForTheOwnCopy() {
+        bench.storage.isSlow = true;
+        long id = write(1, Level.QUORUM);
+        stored(SECOND, id, 1);
+        stored(THIRD, id, 1);
+
+        assertThat(written()).containsExactly(0L);
+        assertNothingIsLeft();
+        assertThat(bench.hints.asked).isEmpty();
+    }
+
+    @Test
+    void aWriteKeepsItsVersionWhenTheNodeStandsStillBeforeItIsSent() {
+        put(0, 1, Level.QUORUM);
+        bench.freeze(Duration.ofMillis(300));
+        bench.pass(Duration.ZERO);
+
+        assertThat(bench.lastTo(SECOND, PeerRequest.Write.class).cell().version())
+                .isEqualTo(version(WALL_MILLIS, SELF));
+    }
+
+    @Test
+    void aBatchThatCannotBeSentIsRefusedForEachOfItsWrites() {
+        long id = write(2, Level.QUORUM);
+
+        bench.receive(THIRD, new PeerReply.Refused(id, 1, new Failure.Overloaded("the link")));
+        stored(SECOND, id, 0b11);
+
+        assertThat(written()).containsExactly(0L, 1L);
+        assertThat(bench.hints.owners()).containsExactly(THIRD, THIRD);
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aSlowWriteHasItsTrackWithWhatHappenedInTheBatch() {
+        long id = write(1, Level.ALL);
+        bench.pass(Duration.ofMillis(3));
+        stored(SECOND, id, 1);
+        // No timer runs before the answer.
+        bench.freeze(Duration.ofMillis(197));
+        stored(THIRD, id, 1);
+
+        assertThat(written()).containsExactly(0L);
+        assertThat(bench.shard.slow().getFirst().steps())
+                .extracting(Trace.Step::node, Trace.Step::answeredMicros)
+                .containsExactlyInAnyOrder(tuple(SELF, 0), tuple(SECOND, 3_000), tuple(THIRD, 200_000));
+    }
+
+    @Test
+    void aWriteIsNotSentWhenTheNodeHasStoodStillSinceItCame() {
+        put(0, 1, Level.QUORUM);
+        bench.freeze(PAST_ALL_DEADLINES);
+        bench.pass(Duration.ZERO);
+
+        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Failure.Effect.NONE);
+        assertThat(bench.sent).isEmpty();
+        assertThat(bench.storage.writes).isZero();
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aReadDoesNotOvertakeAWriteOfItsKeyAndLeavesOthersTogether() {
+        bench.storage.isInMemory = true;
+        bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
+        put(0, 1, Level.QUORUM);
+        bench.get(Level.QUORUM);
+        put(1, 1, Level.QUORUM);
+        assertThat(bench.sent).isEmpty();
+
+        bench.call(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Level.ONE));
+
+        assertThat(((ClientReply.Value) ((ClientReply.One) bench.replies.getLast()).result()).cell())
+                .isNotNull();
+        assertThat(bench.sentTo(SECOND, Object.class))
+                .hasExactlyElementsOfTypes(CompareDigests.class, PeerRequest.Write.class, PeerRequest.Write.class);
+    }
+
+    @Test
+    void whatIsNotBatchedLeavesBehindTheBatch() {
+        put(0, 1, Level.QUORUM);
+        put(1, WriteBatches.MAX_WRITE_BYTES, Level.QUORUM);
+        put(2, 1, Level.QUORUM);
+        put(3, 1, Level.SERIAL);
+
+        assertThat(bench.sentTo(SECOND, PeerRequest.class))
+                .extracting(PeerRequest::key)
+                .containsExactly(key(0), key(1), key(2), key(3));
+        assertThat(batchesTo(SECOND)).hasSize(2);
+    }
+
+    // ---- an owner
+
+    private PeerRequest.Write part(int place, long deadlineNanos) {
+        return new PeerRequest.Write(
+                PeerCalls.partId(256, place), 1, deadlineNanos, key(place), live(WALL_MILLIS, "new"));
+    }
+
+    private void store(PeerRequest.Write... writes) {
+        bench.receive(SECOND, new StoreWrites(256, 1, bench.inFiveSeconds(), List.of(writes)));
+    }
+
+    @Test
+    void anOwnerSetsABitOnlyForWhatIsDurableAndHasWon() {
+        Cell greater = live(WALL_MILLIS + 1, "greater");
+        bench.storage.held.put(key(3), greater);
+        bench.storage.isSlow = true;
+
+        store(part(0, bench.inFiveSeconds()), part(3, bench.inFiveSeconds()), part(63, bench.inFiveSeconds()));
+        bench.pass(Duration.ofMillis(1));
+        assertThat(bench.sent).isEmpty();
+        bench.storage.catchUp();
+
+        assertThat(bench.sentTo(SECOND, Object.class))
+                .containsExactly(
+                        new PeerReply.WriteReply(PeerCalls.partId(256, 3), 1, greater.version()),
+                        new WritesStored(256, 1, 1L | 1L << 63));
+    }
+
+    @Test
+    void bitsDoNotWaitForAWriteThatIsNotAnswered() {
+        store(part(0, bench.nanos()), part(1, bench.inFiveSeconds()));
+        bench.pass(Duration.ZERO);
+
+        assertThat(bench.sentTo(SECOND, Object.class)).containsExactly(new WritesStored(256, 1, 0b10));
+        assertThat(bench.storage.held).containsOnlyKeys(key(1));
+    }
+}
