@@ -436,7 +436,10 @@ class DamageTest {
         bench.cramped.fill(null);
         bench.threads.pass(Duration.ofSeconds(2));
         bench.threads.runUntilIdle();
-        assertThat(told).startsWith("due").endsWith("done", "due");
+        // Once for each table that leaves, and behind each answer.
+        assertThat(told)
+                .startsWith("due", "done", "due", "done", "due", "done", "due")
+                .hasSize(6 + tables.size());
         assertThat(bench.files("tables", ".mapdb")).isEmpty();
         assertRefused(key(1));
         rebuildAll();

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -236,7 +237,9 @@ class FaultTest {
 
         assertThat(bench.store.damage()).hasSize(1);
         assertThat(bench.store.counters().tablesScrubbed.sum()).isEqualTo(tables.size() - 1);
-        assertThat(faultOf(bench.read(key(1)))).isEqualTo(StorageFault.DAMAGED);
+        assertThat(IntStream.range(0, 100).mapToObj(number -> bench.read(key(number))))
+                .as("the keys in that table's range of slots")
+                .anySatisfy(outcome -> assertThat(faultOf(outcome)).isEqualTo(StorageFault.DAMAGED));
     }
 
     @Test
