@@ -95,7 +95,7 @@ final class ReadBatch implements PeerCalls.Asker {
         } else if (reply instanceof PeerReply.Refused refused) {
             long all = unanswered;
             take(0, all, refused.epoch());
-            Bits.forEach(
+            BatchPlaces.forEach(
                     all,
                     place -> tell(new PeerReply.Refused(asked.get(place).id(), refused.epoch(), refused.failure())));
         }
@@ -112,12 +112,12 @@ final class ReadBatch implements PeerCalls.Asker {
         release(coordinator.slowCalls.isSlow(tookNanos) ? same | others : others, false);
         long quick = same & kept;
         kept &= ~same;
-        Bits.forEach(same & ~quick, place -> {
+        BatchPlaces.forEach(same & ~quick, place -> {
             CompareDigests.Read read = asked.get(place);
             tell(new PeerReply.DigestReply(read.id(), epoch, read.expected(), PeerReply.Standing.FORGOTTEN));
         });
         LatencyWindow latency = coordinator.plans.latency(owner);
-        Bits.forEach(quick, place -> {
+        BatchPlaces.forEach(quick, place -> {
             MemoryReads.Read read = reads.get(place);
             latency.record(tookNanos);
             coordinator.ended();
@@ -134,7 +134,7 @@ final class ReadBatch implements PeerCalls.Asker {
     private void release(long some, boolean isLate) {
         long released = some & kept;
         kept &= ~some;
-        Bits.forEach(released, place -> {
+        BatchPlaces.forEach(released, place -> {
             MemoryReads.Read read = reads.get(place);
             coordinator.ended();
             TraceRecorder track = coordinator.track(

@@ -135,7 +135,7 @@ final class WriteBatch implements PeerCalls.Asker {
         }
         if (stayNanos <= 0) {
             // This node has been held up, and it is for each to find out whether it may still be sent.
-            Bits.forEach(kept, place -> {
+            BatchPlaces.forEach(kept, place -> {
                 Write write = writes.get(place);
                 alone(write, write.call.track(coordinator)).start();
             });
@@ -184,14 +184,14 @@ final class WriteBatch implements PeerCalls.Asker {
         if (reply instanceof WritesStored all) {
             acknowledge(owner, all);
         } else if (reply instanceof PeerReply.Refused all && all.id() == id) {
-            Bits.forEach(
+            BatchPlaces.forEach(
                     owner.asked,
                     place -> handOver(
                             from,
                             place,
                             new PeerReply.Refused(PeerCalls.partId(id, place), all.epoch(), all.failure())));
         } else if (reply.id() != id) {
-            Bits.forEach(
+            BatchPlaces.forEach(
                     owner.asked & kept & 1L << PeerCalls.partOf(reply.id()), place -> handOver(from, place, reply));
         }
         closeIfEmpty();
@@ -200,7 +200,7 @@ final class WriteBatch implements PeerCalls.Asker {
     private void acknowledge(Owner owner, WritesStored reply) {
         long now = coordinator.now();
         owner.answeredNanos = now;
-        Bits.forEach(reply.stored() & owner.asked, place -> {
+        BatchPlaces.forEach(reply.stored() & owner.asked, place -> {
             long bit = 1L << place;
             Write write = writes.get(place);
             // Who asks why a call was slow needs its track.
@@ -253,7 +253,7 @@ final class WriteBatch implements PeerCalls.Asker {
 
     /** Has all writes go on by themselves. {@link PeerCalls} brings them what owners still say to the batch. */
     void releaseAll() {
-        Bits.forEach(kept, this::release);
+        BatchPlaces.forEach(kept, this::release);
         closeIfEmpty();
     }
 

@@ -80,7 +80,9 @@ final class WriteRound {
         round.id = id;
         round.isSent = true;
         round.holders = holders;
-        Bits.forEach(holders, round.tally::acknowledge);
+        for (int left = holders; left != 0; left &= left - 1) {
+            round.tally.acknowledge(Integer.numberOfTrailingZeros(left));
+        }
         return round;
     }
 

@@ -14,7 +14,7 @@
  *       io.murmur.quorum.SlowCalls} keeps those that took long.
  *   <li>{@link io.murmur.quorum.PendingWrite}: one put or delete ({@link io.murmur.quorum.WriteCall}) on its way.
  *   <li>{@link io.murmur.quorum.WriteBatches}: those that need none of that; {@link io.murmur.quorum.WriteBatch}: many of them in one message to each owner;
- *       {@link io.murmur.quorum.WriteAcknowledgements}: what an owner does with it; {@link io.murmur.quorum.Bits}: sets of a batch's calls.
+ *       {@link io.murmur.quorum.WriteAcknowledgements}: what an owner does with it; {@link io.murmur.quorum.BatchPlaces}: sets of a batch's calls.
  *   <li>{@link io.murmur.quorum.LateAcknowledgements}: the owners an answered write still waits for, before it leaves them hints.
  *   <li>{@link io.murmur.quorum.PendingRead}: one get on its way: data, digests, hedging.
  *   <li>{@link io.murmur.quorum.MemoryReads}: gets that need none of that; {@link io.murmur.quorum.ReadBatch}: many of them in one message; {@link

@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sets of the calls of a batch, as bits by their place. */
-final class Bits {
-    private static final Logger LOG = LoggerFactory.getLogger(Bits.class);
+final class BatchPlaces {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchPlaces.class);
 
-    private Bits() {}
+    private BatchPlaces() {}
 
     /** Does something for each place in a set. The calls are of many clients, and a mistake in answering one must not leave the others waiting for ever. */
     static void forEach(long places, IntConsumer action) {
