@@ -139,15 +139,16 @@ final class Replica {
                     ballots.writing(write.key(), version);
                 }
                 ballots.came(write.key(), version);
-                storage.write(
-                        write.key(),
-                        write.cell(),
-                        isClear ? Durability.FSYNC : cache.durability(),
-                        outcome -> orHeldAlready(
+                storage.write(write.key(), write.cell(), isClear ? Durability.FSYNC : cache.durability(), outcome -> {
+                    if (outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.DISK_FULL) {
+                        orHeldAlready(
                                 write,
-                                outcome,
-                                held -> reply.accept(
-                                        written(epoch, write, held, promised, mayBeMissed, arrivedNanos))));
+                                refused,
+                                held -> reply.accept(written(epoch, write, held, promised, mayBeMissed, arrivedNanos)));
+                    } else {
+                        reply.accept(written(epoch, write, outcome, promised, mayBeMissed, arrivedNanos));
+                    }
+                });
             }
             case PeerRequest.Hint hint -> {
                 hybridClock.observe(hint.cell().version());
@@ -341,10 +342,6 @@ final class Replica {
      * stale. What can be read is durable.
      */
     private void orHeldAlready(PeerRequest.Write write, WriteOutcome outcome, Consumer<WriteOutcome> then) {
-        if (!(outcome instanceof WriteOutcome.Refused refused) || refused.fault() != StorageFault.DISK_FULL) {
-            then.accept(outcome);
-            return;
-        }
         storage.read(write.key(), read -> {
             Cell held = read instanceof ReadOutcome.Found found ? found.cell() : null;
             then.accept(held != null && Cell.compare(held, write.cell()) >= 0 ? new WriteOutcome.Held(held) : outcome);

@@ -124,12 +124,22 @@ final class MemtableIndex {
 
     /** As {@link RowCache#expect}. */
     void expect(List<Key> keys) {
-        for (Key key : keys) {
-            touched += hashes[key.slot()][0] + unsorted[key.slot()].length;
+        int[] slots = new int[keys.size()];
+        for (int i = 0; i < slots.length; i++) {
+            slots[i] = keys.get(i).slot();
         }
-        for (Key key : keys) {
-            touched += PackedCells.touch(unsorted[key.slot()][nextAlike(key, 0)]);
+        long sum = 0;
+        for (int slot : slots) {
+            sum += hashes[slot][0] + unsorted[slot].length;
         }
+        Object[] alike = new Object[slots.length];
+        for (int i = 0; i < slots.length; i++) {
+            alike[i] = unsorted[slots[i]][nextAlike(keys.get(i), 0)];
+        }
+        for (Object record : alike) {
+            sum += PackedCells.touch(record);
+        }
+        touched += sum;
     }
 
     /** Returns the records of a slot in the order of their keys: all, or those behind a key of that slot. */

@@ -40,6 +40,9 @@ final class Memtables {
     /** Merges a cell into the active one, and returns its merge with what all hold. */
     Cell write(Key key, Cell cell, long segment) {
         Cell merged = active.write(key, cell, segment);
+        if (frozen.isEmpty()) {
+            return merged;
+        }
         for (Memtable table : frozen) {
             Cell older = table.get(key);
             merged = older == null ? merged : Cell.mergePresent(merged, older);

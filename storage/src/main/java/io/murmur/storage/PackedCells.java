@@ -76,8 +76,21 @@ final class PackedCells {
         /** By number; a new array when one comes, since other threads read it. */
         private volatile List<T> names = List.of();
 
+        /** Nearly always the next record has the same. */
+        private @Nullable T lastName;
+
+        private int lastNumber;
+
         /** -1 when all numbers are taken. */
         int numberOf(T name) {
+            if (!name.equals(lastName)) {
+                lastNumber = lookUp(name);
+                lastName = name;
+            }
+            return lastNumber;
+        }
+
+        private int lookUp(T name) {
             Integer number = numbers.get(name);
             if (number != null) {
                 return number;

@@ -186,15 +186,11 @@ final class RowCache {
      * @param absent is shown most of the keys that are not held
      */
     void expect(List<Key> keys, Consumer<Key> absent) {
-        for (Key key : keys) {
-            touched += index.touch(key);
-        }
-        for (Key key : keys) {
-            int row = index.guess(key);
-            if (row == Slabs.NONE) {
-                absent.accept(key);
-            } else {
-                touched += rows.touch(row);
+        int[] guessed = index.guess(keys);
+        touched += rows.touch(guessed);
+        for (int place = 0; place < guessed.length; place++) {
+            if (guessed[place] == Slabs.NONE) {
+                absent.accept(keys.get(place));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.kernel.data.Key;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
@@ -112,21 +113,34 @@ final class RowCacheIndex {
         return Slabs.NONE;
     }
 
-    /** Returns something that depends on a key's buckets, so that the processor has them. */
-    long touch(Key key) {
-        long spread = spread(key.hashCode());
-        Segment segment = segment(spread);
-        int one = bucket(spread);
-        int other = otherBucket(spread);
-        return segment.tags[one]
-                + segment.tags[other]
-                + segment.places[one * IN_BUCKET]
-                + segment.places[other * IN_BUCKET];
+    /**
+     * Returns the record that is most likely each key's, or {@link Slabs#NONE}; none is looked at. The loop that waits for memory does nothing else, so that the processor has
+     * many of its rounds under way.
+     */
+    int[] guess(List<Key> keys) {
+        long[] spreads = new long[keys.size()];
+        for (int i = 0; i < spreads.length; i++) {
+            spreads[i] = spread(keys.get(i).hashCode());
+        }
+        long sum = 0;
+        for (long spread : spreads) {
+            Segment segment = segment(spread);
+            int one = bucket(spread);
+            int other = otherBucket(spread);
+            sum += segment.tags[one]
+                    + segment.tags[other]
+                    + segment.places[one * IN_BUCKET]
+                    + segment.places[other * IN_BUCKET];
+        }
+        touched += sum;
+        int[] guessed = new int[spreads.length];
+        for (int i = 0; i < spreads.length; i++) {
+            guessed[i] = guess(spreads[i]);
+        }
+        return guessed;
     }
 
-    /** Returns the record that is most likely a key's, or {@link Slabs#NONE}; none is looked at. */
-    int guess(Key key) {
-        long spread = spread(key.hashCode());
+    private int guess(long spread) {
         Segment segment = segment(spread);
         long tags = tag(spread) * ONES;
         int bucket = zeros(segment.tags[bucket(spread)] ^ tags) != 0 ? bucket(spread) : otherBucket(spread);

@@ -118,9 +118,9 @@ final class Rows implements RowCacheIndex.Keys {
         return copy;
     }
 
-    /** Returns something that depends on a short row, so that the processor has it. */
-    int touch(int row) {
-        return slabs.touch(row);
+    /** Returns something that depends on short rows, so that the processor has them; see {@link Slabs#touch}. */
+    int touch(int[] rows) {
+        return slabs.touch(rows);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.murmur.kernel.Storage.WriteOutcome;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,10 @@ final class ShardLog {
     private LogBatch filling;
     private @Nullable LogBatch inFlight;
     private @Nullable LogBatch applying;
-    private @Nullable LogBatch spare;
+
+    /** With their buffers, which have grown to what is needed. There are three batches at most: one that fills, one in the log, one that is applied. */
+    private final Deque<LogBatch> spares = new ArrayDeque<>();
+
     private long inFlightSegment = Long.MAX_VALUE;
     /** Of the batch that is in the log and not yet, or not wholly, in memory. */
     private long appliedSegment = Long.MAX_VALUE;
@@ -90,8 +95,7 @@ final class ShardLog {
             return;
         }
         inFlight = filling;
-        filling = spare == null ? new LogBatch(index) : spare;
-        spare = null;
+        filling = spares.isEmpty() ? new LogBatch(index) : spares.pop();
         inFlightSegment = log.segment();
         delivered.run();
         log.append(inFlight);
@@ -163,10 +167,8 @@ final class ShardLog {
         appliedSegment = Long.MAX_VALUE;
         applying = null;
         batch.settled.forEach(Runnable::run);
-        if (spare == null) {
-            batch.clear();
-            spare = batch;
-        }
+        batch.clear();
+        spares.push(batch);
     }
 
     /** Returns the oldest log segment of which not all is in memory. */

@@ -330,7 +330,7 @@ final class ShardStore implements Storage {
                 ? tables.suspects(key, WholeCells.leastTimestamp(observer == null ? merged : former))
                 : List.of();
         scans.hasChanged(key);
-        boolean isGreatest = WholeCells.noneReaches(suspects, WholeCells.leastTimestamp(merged));
+        boolean isGreatest = whole != null || WholeCells.noneReaches(suspects, WholeCells.leastTimestamp(merged));
         if (observer != null && (former == null || Cell.compare(former, merged) < 0)) {
             boolean isSound = !slotMetadata.isDamaged(key.slot());
             if (isSound && suspects.isEmpty()) {

@@ -106,13 +106,24 @@ final class Slabs {
         slab(row).putChar(offset(row), (char) ((header(row) & ~FLAG_MASK) | flags));
     }
 
-    /** Returns something that depends on the first bytes of a row, so that the processor has them. Its length would have to be waited for. */
-    int touch(int row) {
-        ByteBuffer slab = slab(row);
-        int offset = offset(row);
-        return slab.get(offset)
-                + slab.get(Math.min(offset + CACHE_LINE_BYTES, SLAB_BYTES - 1))
-                + slab.get(Math.min(offset + 2 * CACHE_LINE_BYTES, SLAB_BYTES - 1));
+    /** Returns something that depends on the first bytes of rows, so that the processor has them. Their lengths would have to be waited for. Some may be {@link #NONE}. */
+    int touch(int[] rows) {
+        int sum = 0;
+        // The slabs' own fields first, which are far apart as well.
+        for (int row : rows) {
+            sum += slab(row).limit();
+        }
+        for (int row : rows) {
+            sum += row == NONE ? 0 : touchHead(row);
+        }
+        for (int row : rows) {
+            if (row != NONE) {
+                ByteBuffer slab = slab(row);
+                sum += slab.get(Math.min(offset(row) + CACHE_LINE_BYTES, SLAB_BYTES - 1))
+                        + slab.get(Math.min(offset(row) + 2 * CACHE_LINE_BYTES, SLAB_BYTES - 1));
+            }
+        }
+        return sum;
     }
 
     /** Returns something that depends on the first byte of a row, so that the processor has it and what is right behind it. */

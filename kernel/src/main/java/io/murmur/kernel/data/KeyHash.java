@@ -1,6 +1,8 @@
 package io.murmur.kernel.data;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * 64-bit hash of a key, the same on all machines. The mixing is that of MurmurHash3 (its x64 half, and its finalizer): every bit of the input turns half of the result's. It is no
@@ -10,19 +12,22 @@ import java.nio.ByteBuffer;
  */
 public final class KeyHash {
 
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private KeyHash() {}
 
     /** Returns the hash of a key's cache and bytes. */
     public static long of(Key key) {
         // The hash of a string is the same on all machines, and kept in it.
         long hash = mix(key.bytes().length, key.cache().hashCode());
-        ByteBuffer bytes = ByteBuffer.wrap(key.bytes());
-        while (bytes.remaining() >= Long.BYTES) {
-            hash = mix(hash, bytes.getLong());
+        byte[] bytes = key.bytes();
+        int at = 0;
+        for (; at + Long.BYTES <= bytes.length; at += Long.BYTES) {
+            hash = mix(hash, (long) LONGS.get(bytes, at));
         }
         long rest = 0;
-        while (bytes.hasRemaining()) {
-            rest = (rest << 8) | (bytes.get() & 0xFF);
+        for (; at < bytes.length; at++) {
+            rest = (rest << 8) | (bytes[at] & 0xFF);
         }
         return finish(mix(hash, rest));
     }

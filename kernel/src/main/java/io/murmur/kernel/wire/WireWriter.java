@@ -177,12 +177,7 @@ public final class WireWriter {
     /** The length in bytes as a varint, and UTF-8. For names: one that is too long is refused, since a part of it is another name. */
     public void writeText(String text, int mostBytes) {
         int length = text.length();
-        if (length < 128 && length <= mostBytes && isAscii(text)) {
-            ensure(length + 1);
-            bytes[size++] = (byte) length;
-            for (int i = 0; i < length; i++) {
-                bytes[size++] = (byte) text.charAt(i);
-            }
+        if (length < 128 && length <= mostBytes && writeAscii(text)) {
             return;
         }
         writeBytes(text.getBytes(StandardCharsets.UTF_8), mostBytes);
@@ -210,13 +205,21 @@ public final class WireWriter {
         return (utf8 & 0xC0) == 0x80;
     }
 
-    private static boolean isAscii(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) >= 128) {
-                return false;
-            }
+    /** Writes a text of less than 128 characters and returns true, if all are ASCII. */
+    private boolean writeAscii(String text) {
+        int length = text.length();
+        ensure(length + 1);
+        byte[] to = bytes;
+        int at = size;
+        int all = 0;
+        to[at] = (byte) length;
+        for (int i = 0; i < length; i++) {
+            char next = text.charAt(i);
+            all |= next;
+            to[at + 1 + i] = (byte) next;
         }
-        return true;
+        size += all < 128 ? length + 1 : 0;
+        return all < 128;
     }
 
     private void ensure(int more) {

@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,26 @@ class SlotsTest {
             }
         }
         assertThat(compared).isGreaterThan(300);
+    }
+
+    @Test
+    void aHashTagIsFoundAtEachPlace() {
+        for (int before = 0; before < 12; before++) {
+            assertThat(slot("z".repeat(before) + "{foo}|||")).isEqualTo(12182);
+        }
+    }
+
+    @Test
+    void fourBytesAtATimeComeToTheSameAsOne() {
+        Random random = new Random(1);
+        for (int length = 0; length < 500; length++) {
+            byte[] key = new byte[length];
+            random.nextBytes(key);
+            for (int i = 0; i < length; i++) {
+                key[i] = key[i] == '}' ? 0 : key[i];
+            }
+            assertThat(Slots.of(key)).isEqualTo(Slots.crc16(key, 0, length) % Slots.COUNT);
+        }
     }
 
     private static int slot(String key) {

@@ -121,4 +121,13 @@ class WireTest {
     private static void assertMalformed(byte[] bytes, Reading reading) {
         assertThatThrownBy(() -> reading.read(new WireReader(bytes))).isInstanceOf(MalformedException.class);
     }
+
+    @Test
+    void aTextWhoseLastCharacterAloneIsNoAsciiIsWrittenOnce() {
+        WireWriter out = new WireWriter();
+        out.writeText("ok", 10);
+        out.writeText("Malm\u0151", 10);
+
+        assertThat(out.toByteArray()).containsExactly(2, 'o', 'k', 6, 'M', 'a', 'l', 'm', 0xC5, 0x91);
+    }
 }

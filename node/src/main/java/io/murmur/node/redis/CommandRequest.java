@@ -1,5 +1,6 @@
 package io.murmur.node.redis;
 
+import com.google.common.base.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -101,7 +102,7 @@ public final class CommandRequest {
             return false;
         }
         for (int i = 0; i < word.length; i++) {
-            if (Character.toLowerCase((char) (word[i] & 0xFF)) != Character.toLowerCase(option.charAt(i))) {
+            if (Ascii.toLowerCase((char) (word[i] & 0xFF)) != Ascii.toLowerCase(option.charAt(i))) {
                 return false;
             }
         }

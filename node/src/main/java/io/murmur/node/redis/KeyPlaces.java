@@ -82,6 +82,9 @@ public record KeyPlaces(
         if (!areAny()) {
             return List.of();
         }
+        if (first == last && count == 0 && option == null && first < request.size()) {
+            return List.of(request.word(first));
+        }
         List<byte[]> keys = new ArrayList<>();
         if (first != 0) {
             int end = last < 0 ? request.size() + last : Math.min(last, request.size() - 1);

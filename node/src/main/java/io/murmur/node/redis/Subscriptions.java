@@ -27,6 +27,9 @@ public final class Subscriptions {
 
     private final Map<Kind, Set<String>> names = new EnumMap<>(Kind.class);
 
+    /** Of all kinds together: each command asks for it. */
+    private int size;
+
     /** Returns those of a kind, in the order in which they were subscribed to. */
     public Set<String> names(Kind kind) {
         return Collections.unmodifiableSet(names.getOrDefault(kind, Set.of()));
@@ -41,15 +44,15 @@ public final class Subscriptions {
 
     /** Returns whether there is any. */
     public boolean areAny() {
-        return names.values().stream().anyMatch(each -> !each.isEmpty());
+        return size > 0;
     }
 
     /** @throws CommandRefusal when there are too many */
     void add(String name, Kind kind) {
-        if (names.values().stream().mapToInt(Set::size).sum() >= MOST) {
+        if (size >= MOST) {
             throw new CommandRefusal("ERR a connection listens to at most " + MOST + " channels and patterns");
         }
-        of(kind).add(name);
+        size += of(kind).add(name) ? 1 : 0;
     }
 
     private Set<String> of(Kind kind) {
@@ -57,7 +60,7 @@ public final class Subscriptions {
     }
 
     void remove(String name, Kind kind) {
-        of(kind).remove(name);
+        size -= of(kind).remove(name) ? 1 : 0;
     }
 
     /**

@@ -1,0 +1,25 @@
+package io.murmur.node.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.node.redis.Channels.Kind;
+import org.junit.jupiter.api.Test;
+
+class SubscriptionsTest {
+
+    @Test
+    void aNameCountsOnceForEachKindHoweverOftenItIsAddedOrRemoved() {
+        Subscriptions subscriptions = new Subscriptions();
+        subscriptions.add("news", Kind.CHANNEL);
+        subscriptions.add("news", Kind.CHANNEL);
+        subscriptions.add("news", Kind.PATTERN);
+
+        subscriptions.remove("news", Kind.PATTERN);
+        subscriptions.remove("news", Kind.PATTERN);
+        subscriptions.remove("news", Kind.SHARDED);
+        assertThat(subscriptions.areAny()).isTrue();
+
+        subscriptions.remove("news", Kind.CHANNEL);
+        assertThat(subscriptions.areAny()).isFalse();
+    }
+}
