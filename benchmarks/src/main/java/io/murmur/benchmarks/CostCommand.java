@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +30,8 @@ import picocli.CommandLine.Spec;
         description = {
             "What a SET and a GET of redis-benchmark cost three nodes together at the default level: alone, 16 in a pipeline, in a bulk load"
                     + " over one connection, and in the first 10 s after a start. In turns with one Valkey that syncs each write, one that"
-                    + " keeps nothing on disk, and perhaps another build of Murmur. Of each row the turn of median cost is shown.",
+                    + " keeps nothing on disk, a bare quorum that sends and syncs but neither parses nor stores, and perhaps another build of"
+                    + " Murmur. Each figure is the median of its turns.",
             "Needs valkey-server, redis-cli and redis-benchmark on the path."
         },
         footer = {
@@ -41,6 +43,7 @@ import picocli.CommandLine.Spec;
 final class CostCommand implements Callable<Integer> {
     private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
     private static final Duration WARMUP_TURN = Duration.ofSeconds(2);
+    private static final int MAX_BULK_TURNS = 3;
     private static final int PIPELINED = 16;
     private static final int FORMER_OFFSET = 100;
     private static final int PEER_OFFSET = 4000;
@@ -74,10 +77,13 @@ final class CostCommand implements Callable<Integer> {
             description = "of all loads for each build, after its first 10 s (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "of a turn, about (default: ${DEFAULT-VALUE})")
+    @Option(names = "--seconds", defaultValue = "1", description = "of a turn, about (default: ${DEFAULT-VALUE})")
     private double seconds;
 
-    @Option(names = "--turns", defaultValue = "3", description = "that count, of each row (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--turns",
+            defaultValue = "7",
+            description = "of each row; of the bulk load " + MAX_BULK_TURNS + " at most (default: ${DEFAULT-VALUE})")
     private int turns;
 
     @Option(
@@ -122,7 +128,8 @@ final class CostCommand implements Callable<Integer> {
             warmUp(Server.of("Murmur", nodes), loads, cold);
             try (LocalCluster before = former == null ? null : cluster.startBuild(former, "former", FORMER_OFFSET);
                     RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
-                    RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO)) {
+                    RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO);
+                    BareCluster bare = new BareCluster(cluster.data().resolve("bare"), valueBytes)) {
                 if (before != null) {
                     warmUp(Server.of("former build", before), loads, cold);
                 }
@@ -131,9 +138,14 @@ final class CostCommand implements Callable<Integer> {
                     loads.fill(peer);
                     servers.add(peer);
                 }
+                compile(bare.server(), loads);
                 page.header("load", "server", "calls a second", "p99, ms", "µs of all servers a call");
                 cold.forEach((server, turn) -> show("SET, first 10 s", server, turn, page));
-                measure(servers, page);
+                measureCalls(
+                        Stream.concat(servers.stream(), Stream.of(bare.server()))
+                                .toList(),
+                        page);
+                measureBulk(servers, page);
             }
         }
         page.write(results.folder(), name);
@@ -161,6 +173,10 @@ final class CostCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         cold.put(nodes, loads.during(FIRST_SECONDS, nodes, "set", 1));
         loads.fill(nodes);
+        compile(nodes, loads);
+    }
+
+    private void compile(Server nodes, RedisLoads loads) throws IOException, InterruptedException {
         // In rounds: each load makes the JVMs throw away some of what they have compiled for the others.
         long endNanos = System.nanoTime() + Duration.ofSeconds(warmupSeconds).toNanos();
         while (System.nanoTime() - endNanos < 0) {
@@ -171,26 +187,38 @@ final class CostCommand implements Callable<Integer> {
         }
     }
 
-    private void measure(List<Server> servers, Results page) throws IOException, InterruptedException {
+    private void measureCalls(List<Server> servers, Results page) throws IOException, InterruptedException {
         Duration turn = Duration.ofMillis((long) (seconds * 1000));
         for (int connections : clients) {
             RedisLoads loads = new RedisLoads(connections, valueBytes, keys);
+            // Does not count: while others warmed up, a node may have given back its heap.
+            for (Server server : servers) {
+                loads.during(WARMUP_TURN, server, "set", PIPELINED);
+            }
             for (int pipelined : List.of(1, PIPELINED)) {
                 for (String command : List.of("set", "get")) {
                     String title = command.toUpperCase(Locale.ROOT)
                             + (pipelined > 1 ? ", " + pipelined + " in a pipeline" : "")
                             + (clients.size() > 1 ? ", " + connections + " connections" : "");
-                    row(title, servers, server -> loads.during(turn, server, command, pipelined), page);
+                    row(title, turns, servers, server -> loads.during(turn, server, command, pipelined), page);
                 }
             }
         }
+    }
+
+    private void measureBulk(List<Server> servers, Results page) throws IOException, InterruptedException {
         if (bulk > 0) {
             RedisLoads loads = new RedisLoads(1, valueBytes, keys);
-            row(text("%,d SETs over one connection", bulk), servers, server -> loads.bulk(server, bulk), page);
+            row(
+                    text("%,d SETs over one connection", bulk),
+                    Math.min(turns, MAX_BULK_TURNS),
+                    servers,
+                    server -> loads.bulk(server, bulk),
+                    page);
         }
     }
 
-    private void row(String title, List<Server> servers, Load load, Results page)
+    private static void row(String title, int turns, List<Server> servers, Load load, Results page)
             throws IOException, InterruptedException {
         Map<Server, List<Turn>> all = new LinkedHashMap<>();
         for (int turn = 0; turn < turns; turn++) {

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks;
 
+import com.google.common.math.Quantiles;
 import io.murmur.node.demo.LocalCluster;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -9,11 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Loads that Redis' own tools put on a server, and the processor time that its processes take for them. */
@@ -61,12 +62,17 @@ final class RedisLoads {
      * @param cpuMicros of all of a server's processes, for one call
      */
     record Turn(double callsPerSecond, double p50Millis, double p99Millis, double cpuMicros) {
-        /** Returns the one whose cost is in the middle. */
+        /** Returns the median of each figure by itself: a flush that falls into one turn spoils its p99 more than its cost. */
         static Turn median(List<Turn> turns) {
-            return turns.stream()
-                    .sorted(Comparator.comparingDouble(Turn::cpuMicros))
-                    .toList()
-                    .get(turns.size() / 2);
+            return new Turn(
+                    median(turns, Turn::callsPerSecond),
+                    median(turns, Turn::p50Millis),
+                    median(turns, Turn::p99Millis),
+                    median(turns, Turn::cpuMicros));
+        }
+
+        private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {
+            return Quantiles.median().compute(turns.stream().mapToDouble(figure).toArray());
         }
     }
 

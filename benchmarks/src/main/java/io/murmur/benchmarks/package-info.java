@@ -12,6 +12,7 @@
  *   <li>{@link io.murmur.benchmarks.RedisComparison}: {@code ./murmur bench redis}, Redis's own benchmark against Murmur's port for Redis clients
  *       and against Redis, in turns; {@link io.murmur.benchmarks.HashCost}: {@code ./murmur bench hashes}, what changing a field of a hash costs, here and there;
  *       {@link io.murmur.benchmarks.CostCommand}: {@code ./murmur bench cost}, the processor time of a call beside Valkey and a former build;
+ *       {@link io.murmur.benchmarks.BareCluster}, {@link io.murmur.benchmarks.BareNode}, {@link io.murmur.benchmarks.BareLog}: a quorum that only sends and syncs;
  *       {@link io.murmur.benchmarks.RedisLoads}: the loads of Redis' own tools; {@link io.murmur.benchmarks.RedisProcesses}: the servers they are compared with.
  *   <li>{@link io.murmur.benchmarks.peers}: {@code ./murmur bench peers}, Murmur beside others, each by its own client, and {@code ./murmur bench cacheable}, all of them behind Spring;
  *       {@link io.murmur.benchmarks.report}: pictures of that.

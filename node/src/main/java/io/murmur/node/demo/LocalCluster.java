@@ -198,10 +198,15 @@ public final class LocalCluster implements AutoCloseable {
     private static List<String> inheritedJvmFlags() {
         return Streams.concat(
                         Stream.ofNullable(System.getProperty("murmur.node-option")),
-                        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                                .filter(flag -> flag.startsWith("-X") || flag.startsWith("--")),
+                        ownJvmFlags(),
                         Stream.ofNullable(System.getProperty("murmur.node-archive")))
                 .toList();
+    }
+
+    /** Returns the options of this JVM that others are to have as well. */
+    public static Stream<String> ownJvmFlags() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.startsWith("-X") || flag.startsWith("--"));
     }
 
     /** {@code a}, {@code b}, {@code c} ... */
