@@ -41,9 +41,11 @@ import picocli.CommandLine.Spec;
             "  ./murmur bench cost --former ../murmur-before --clients 16,512 --name cost-connections"
         })
 final class CostCommand implements Callable<Integer> {
+    private static final String OWN = "Murmur";
+    private static final String FORMER = "former build";
     private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
     private static final Duration WARMUP_TURN = Duration.ofSeconds(2);
-    private static final int MAX_BULK_TURNS = 3;
+    private static final int MAX_LONG_TURNS = 3;
     private static final int PIPELINED = 16;
     private static final int FORMER_OFFSET = 100;
     private static final int PEER_OFFSET = 4000;
@@ -74,7 +76,7 @@ final class CostCommand implements Callable<Integer> {
             names = "--warmup",
             paramLabel = "SECONDS",
             defaultValue = "40",
-            description = "of all loads for each build, after its first 10 s (default: ${DEFAULT-VALUE})")
+            description = "of all loads for each build, before the warm rows (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(names = "--seconds", defaultValue = "1", description = "of a turn, about (default: ${DEFAULT-VALUE})")
@@ -83,7 +85,8 @@ final class CostCommand implements Callable<Integer> {
     @Option(
             names = "--turns",
             defaultValue = "7",
-            description = "of each row; of the bulk load " + MAX_BULK_TURNS + " at most (default: ${DEFAULT-VALUE})")
+            description = "of each row; of the first 10 s and the bulk load " + MAX_LONG_TURNS
+                    + " at most (default: ${DEFAULT-VALUE})")
     private int turns;
 
     @Option(
@@ -122,31 +125,30 @@ final class CostCommand implements Callable<Integer> {
                 String.join(" ", spec.commandLine().getParseResult().originalArgs()),
                 RedisProcesses.output(List.of(program, "--version")).strip().replaceAll(" sha=.*", "") + "; "
                         + cluster.words());
-        RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
-        Map<Server, Turn> cold = new LinkedHashMap<>();
-        try (LocalCluster nodes = cluster.start()) {
-            warmUp(Server.of("Murmur", nodes), loads, cold);
-            try (LocalCluster before = former == null ? null : cluster.startBuild(former, "former", FORMER_OFFSET);
-                    RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
-                    RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO);
-                    BareCluster bare = new BareCluster(cluster.data().resolve("bare"), valueBytes)) {
-                if (before != null) {
-                    warmUp(Server.of("former build", before), loads, cold);
-                }
-                List<Server> servers = new ArrayList<>(cold.keySet());
-                for (Server peer : List.of(Server.of("peer, synced", synced), Server.of("peer, in memory", memory))) {
-                    loads.fill(peer);
-                    servers.add(peer);
-                }
-                compile(bare.server(), loads);
-                page.header("load", "server", "calls a second", "p99, ms", "µs of all servers a call");
-                cold.forEach((server, turn) -> show("SET, first 10 s", server, turn, page));
-                measureCalls(
-                        Stream.concat(servers.stream(), Stream.of(bare.server()))
-                                .toList(),
-                        page);
-                measureBulk(servers, page);
+        page.header("load", "server", "calls a second", "p99, ms", "µs of all servers a call");
+        measureStarts(page);
+        try (LocalCluster nodes = cluster.start();
+                LocalCluster before = startFormer();
+                RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
+                RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO);
+                BareCluster bare = new BareCluster(cluster.data().resolve("bare"), valueBytes)) {
+            RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
+            List<Server> servers = new ArrayList<>(List.of(Server.of(OWN, nodes)));
+            if (before != null) {
+                servers.add(Server.of(FORMER, before));
             }
+            for (Server build : servers) {
+                loads.fill(build);
+                warmUp(build, loads);
+            }
+            for (Server peer : List.of(Server.of("peer, synced", synced), Server.of("peer, in memory", memory))) {
+                loads.fill(peer);
+                servers.add(peer);
+            }
+            warmUp(bare.server(), loads);
+            measureCalls(
+                    Stream.concat(servers.stream(), Stream.of(bare.server())).toList(), page);
+            measureBulk(servers, page);
         }
         page.write(results.folder(), name);
         return 0;
@@ -168,15 +170,29 @@ final class CostCommand implements Callable<Integer> {
         return RedisProcesses.one(program, cluster.data().resolve("peer-" + port), port, appending);
     }
 
-    /** Measures the first seconds of nodes that have just started, and lets them compile all that follows. */
-    private void warmUp(Server nodes, RedisLoads loads, Map<Server, Turn> cold)
-            throws IOException, InterruptedException {
-        cold.put(nodes, loads.during(FIRST_SECONDS, nodes, "set", 1));
-        loads.fill(nodes);
-        compile(nodes, loads);
+    private @Nullable LocalCluster startFormer() throws IOException, InterruptedException {
+        return former == null ? null : cluster.startBuild(former, "former", FORMER_OFFSET);
     }
 
-    private void compile(Server nodes, RedisLoads loads) throws IOException, InterruptedException {
+    /** Each turn has new nodes, alone on the machine and loaded as soon as they are ready: while they wait, they compile. */
+    private void measureStarts(Results page) throws IOException, InterruptedException {
+        Map<String, List<Turn>> all = new LinkedHashMap<>();
+        for (int turn = 0; turn < Math.min(turns, MAX_LONG_TURNS); turn++) {
+            for (String build : List.of(OWN, FORMER)) {
+                try (LocalCluster nodes = build.equals(OWN) ? cluster.start() : startFormer()) {
+                    if (nodes != null) {
+                        RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
+                        all.computeIfAbsent(build, ignored -> new ArrayList<>())
+                                .add(loads.during(FIRST_SECONDS, Server.of(build, nodes), "set", 1));
+                    }
+                }
+            }
+        }
+        all.forEach((build, own) -> show("SET, first 10 s", build, Turn.median(own), page));
+    }
+
+    /** Lets the JVMs compile all that is measured. */
+    private void warmUp(Server nodes, RedisLoads loads) throws IOException, InterruptedException {
         // In rounds: each load makes the JVMs throw away some of what they have compiled for the others.
         long endNanos = System.nanoTime() + Duration.ofSeconds(warmupSeconds).toNanos();
         while (System.nanoTime() - endNanos < 0) {
@@ -211,7 +227,7 @@ final class CostCommand implements Callable<Integer> {
             RedisLoads loads = new RedisLoads(1, valueBytes, keys);
             row(
                     text("%,d SETs over one connection", bulk),
-                    Math.min(turns, MAX_BULK_TURNS),
+                    Math.min(turns, MAX_LONG_TURNS),
                     servers,
                     server -> loads.bulk(server, bulk),
                     page);
@@ -226,20 +242,20 @@ final class CostCommand implements Callable<Integer> {
                 all.computeIfAbsent(server, ignored -> new ArrayList<>()).add(load.on(server));
             }
         }
-        all.forEach((server, own) -> show(title, server, Turn.median(own), page));
+        all.forEach((server, own) -> show(title, server.name(), Turn.median(own), page));
     }
 
-    private static void show(String load, Server server, Turn turn, Results page) {
+    private static void show(String load, String server, Turn turn, Results page) {
         page.row(
                 load,
-                server.name(),
+                server,
                 text("%,.0f", turn.callsPerSecond()),
                 turn.p99Millis() > 0 ? text("%.1f", turn.p99Millis()) : "",
                 text("%.1f", turn.cpuMicros()));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("benchmark", "cost");
         facts.put("load", load);
-        facts.put("server", server.name());
+        facts.put("server", server);
         facts.put("callsPerSecond", turn.callsPerSecond());
         facts.put("p99Millis", turn.p99Millis());
         facts.put("cpuMicros", turn.cpuMicros());
