@@ -87,6 +87,22 @@ class KeyTrackingTest {
         }
     }
 
+    /** The report of a write at another node often comes while the next read is under way. */
+    @Test
+    void aChangeThatAReadHasFoundIsNotToldBehindIt() throws Exception {
+        reader.say("CLIENT TRACKING ON");
+        for (int round = 0; round < 1000; round++) {
+            writer.say("SET key-" + round + " new");
+            String answer = reader.say("GET key-" + round);
+            // An owner that is late may cause messages of all keys, or of those that were read long ago.
+            while (answer.startsWith(">")) {
+                assertThat(answer).isNotEqualTo(changed("key-" + (round - 1)));
+                answer = reader.receive();
+            }
+            assertThat(answer).isEqualTo("\"new\"");
+        }
+    }
+
     @Test
     void keysOfScriptsAndTransactionsAreTracked() throws Exception {
         writer.say("SET {t}a 1");

@@ -281,7 +281,7 @@ public final class KeyTracking implements ChangeTracker.Listener {
                 if (session == null) {
                     forget(notice.key(), id);
                 } else {
-                    session.loop().execute(() -> tellReader(session, notice));
+                    session.loop().execute(() -> tellOnceAnswered(session, notice));
                 }
             }
         }
@@ -291,6 +291,21 @@ public final class KeyTracking implements ChangeTracker.Listener {
                 session.loop().execute(() -> tellOfPrefixes(session, beginnings, notices));
             }
         });
+    }
+
+    /**
+     * Lets a read that is under way end first: it may find the change, and then there is nothing to tell. Lettuce keeps a value for good when a message follows right behind it. On the
+     * connection's loop.
+     */
+    private void tellOnceAnswered(ClientSession session, Notice notice) {
+        if (notice.version() != null && session.tracking().putsOff(notice.key())) {
+            session.line().afterAnswers(() -> {
+                session.tracking().takesUp(notice.key());
+                tellReader(session, notice);
+            });
+        } else {
+            tellReader(session, notice);
+        }
     }
 
     /**

@@ -45,6 +45,9 @@ public final class Tracking {
     /** The oldest version that it has read of a key since it was told of it. */
     private final Map<Key, Version> found = new LinkedHashMap<>();
 
+    /** Keys of which a notice waits for an answer. */
+    private final Set<Key> putOff = new HashSet<>();
+
     private @Nullable Terms terms;
     private @Nullable KeyTracking keys;
     private boolean isCachingSaid;
@@ -168,6 +171,16 @@ public final class Tracking {
     boolean hasFound(Key key, Version version) {
         Version oldest = found.get(key);
         return oldest != null && !oldest.equals(NOT_ANSWERED) && oldest.compareTo(version) >= 0;
+    }
+
+    /** Returns whether a notice is to wait for the answer to a read of its key, until {@link #takesUp}. One does at most, so that those of a hot key do not pile up. */
+    boolean putsOff(Key key) {
+        return NOT_ANSWERED.equals(found.get(key)) && putOff.add(key);
+    }
+
+    /** The notice that was put off waits no more. */
+    void takesUp(Key key) {
+        putOff.remove(key);
     }
 
     /** It is told of a key, and keeps nothing of it any more. */
