@@ -31,31 +31,33 @@
   </scm>
 
   <modules>
-    <module>kernel</module>
-    <module>simulation</module>
-    <module>storage</module>
+    <module>core/model</module>
+    <module>core/transport</module>
+    <module>core/storage</module>
+    <module>core/membership</module>
+    <module>testing/simulation</module>
     <module>gossip</module>
-    <module>membership</module>
     <module>quorum</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
-    <module>engine</module>
-    <module>transport</module>
-    <module>lua</module>
+    <module>core/engine</module>
+    <module>redis/lua</module>
     <module>client-java</module>
     <module>node</module>
-    <module>test-support</module>
-    <module>jcache</module>
-    <module>spring-boot-starter</module>
+    <module>integrations/test-support</module>
+    <module>integrations/jcache</module>
+    <module>integrations/spring-boot-starter</module>
+    <module>integrations/kafka-connect</module>
+    <module>integrations/bom</module>
     <module>examples/spring-boot</module>
     <module>examples/spring-boot-3</module>
     <module>examples/write-behind</module>
-    <module>kafka-connect</module>
-    <module>bom</module>
     <module>benchmarks/driver</module>
     <module>benchmarks</module>
     <module>docker</module>
-    <module>redis</module>
+    <module>testing/scenarios</module>
+    <module>testing/redis-compatibility</module>
+    <module>testing/architecture</module>
   </modules>
 
   <properties>
@@ -187,6 +189,11 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-simulation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-scenarios</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -791,7 +798,7 @@
         <test.forks>1</test.forks>
       </properties>
       <modules>
-        <module>integrations</module>
+        <module>testing/kafka</module>
       </modules>
     </profile>
     <profile>

@@ -8,6 +8,7 @@
     <groupId>io.murmur</groupId>
     <artifactId>murmur</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>murmur-spring-boot-starter</artifactId>

@@ -8,9 +8,10 @@
     <groupId>io.murmur</groupId>
     <artifactId>murmur</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>murmur-integrations</artifactId>
+  <artifactId>murmur-kafka-tests</artifactId>
   <description>Tests with processes of Kafka, Debezium and PostgreSQL</description>
 
   <properties>

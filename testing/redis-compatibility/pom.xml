@@ -8,9 +8,10 @@
     <groupId>io.murmur</groupId>
     <artifactId>murmur</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>murmur-redis</artifactId>
+  <artifactId>murmur-redis-compatibility</artifactId>
   <description>Redis clients against a cluster</description>
 
   <properties>

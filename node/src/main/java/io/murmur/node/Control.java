@@ -16,6 +16,7 @@ import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.membership.Lives;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;

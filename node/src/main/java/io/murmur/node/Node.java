@@ -16,6 +16,7 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
+import io.murmur.membership.Lives;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.RespSettings;
 import io.murmur.node.http.HttpAccess;

@@ -1,8 +1,9 @@
-package io.murmur.node;
+package io.murmur.membership;
 
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.message.IdentityClaim;
 import io.murmur.kernel.ring.ClusterId;
+import io.murmur.node.Identity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -43,7 +43,7 @@ class PageTest {
 
     @Test
     void thePageShowsTheSame() throws IOException {
-        String page = squeezed(Files.readString(Path.of("../docs/jcache.md")).split("```(java\n)?")[1]);
+        String page = squeezed(Files.readString(Path.of("../../docs/jcache.md")).split("```(java\n)?")[1]);
         String source = squeezed(Files.readString(Path.of("src/test/java/io/murmur/jcache/PageTest.java")));
 
         assertThat(source).contains(page.replace("URI.create(\"" + URI_OF_PAGE + "\")", "URI.create(uri)"));

@@ -1,4 +1,4 @@
-package io.murmur.node.architecture;
+package io.murmur.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;

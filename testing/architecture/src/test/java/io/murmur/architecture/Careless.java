@@ -1,4 +1,4 @@
-package io.murmur.node.architecture;
+package io.murmur.architecture;
 
 import java.time.Instant;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.murmur.node.architecture;
+package io.murmur.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;

@@ -1,4 +1,4 @@
-package io.murmur.node.architecture;
+package io.murmur.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pages that name classes, messages, invariants and planted bugs: what they name is there, and what is there is named. */
 class DocumentsTest {
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     private static String page(String name) throws IOException {
         return Files.readString(ROOT.resolve("docs").resolve(name));
@@ -51,7 +51,7 @@ class DocumentsTest {
 
     @Test
     void everyPlantedBugBreaksAnInvariantThatThePageNames() throws IOException, ClassNotFoundException {
-        Object[] bugs = Class.forName("io.murmur.node.simulation.PlantedBug").getEnumConstants();
+        Object[] bugs = Class.forName("io.murmur.scenarios.PlantedBug").getEnumConstants();
         Set<String> planted = Arrays.stream(bugs)
                 .map(Object::toString)
                 .filter(bug -> !bug.equals("NONE"))

@@ -1,4 +1,4 @@
-package io.murmur.node.architecture;
+package io.murmur.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.murmur.node.simulation;
+package io.murmur.scenarios;
 
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
@@ -20,7 +20,7 @@ import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.RingChange;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.IdentityJudge;
-import io.murmur.node.Lives;
+import io.murmur.membership.Lives;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.murmur.node.simulation;
+package io.murmur.scenarios;
 
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.ring.Member;

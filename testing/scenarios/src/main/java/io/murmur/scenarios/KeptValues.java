@@ -1,4 +1,4 @@
-package io.murmur.node.simulation;
+package io.murmur.scenarios;
 
 import io.murmur.engine.Engine;
 import io.murmur.kernel.data.Cell;

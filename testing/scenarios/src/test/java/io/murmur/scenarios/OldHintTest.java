@@ -1,4 +1,4 @@
-package io.murmur.node.simulation;
+package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.murmur.integrations;
+package io.murmur.testing.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -71,7 +71,7 @@ class KafkaConnectTest {
         assertThat(new ProcessBuilder(
                                 System.getProperty("java.home") + "/bin/jar",
                                 "xf",
-                                Path.of("../kafka-connect/target/murmur-kafka-connect-plugin.zip")
+                                Path.of("../../integrations/kafka-connect/target/murmur-kafka-connect-plugin.zip")
                                         .toAbsolutePath()
                                         .toString())
                         .directory(plugins.toFile())
@@ -103,7 +103,7 @@ class KafkaConnectTest {
     value.converter.replace.null.with.default=false
     """.formatted(Postgres.PORT)));
         List<String> manual = Pattern.compile("(?s)```properties\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/kafka.md")))
+                .matcher(Files.readString(Path.of("../../docs/kafka.md")))
                 .results()
                 .map(block -> block.group(1) + "murmur.seeds=" + murmur.address() + "\n")
                 .toList();

@@ -1,4 +1,4 @@
-package io.murmur.integrations;
+package io.murmur.testing.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

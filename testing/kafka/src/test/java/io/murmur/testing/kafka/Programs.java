@@ -1,4 +1,4 @@
-package io.murmur.integrations;
+package io.murmur.testing.kafka;
 
 import java.io.File;
 import java.io.IOException;

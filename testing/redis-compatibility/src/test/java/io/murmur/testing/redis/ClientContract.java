@@ -1,4 +1,4 @@
-package io.murmur.redis;
+package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;

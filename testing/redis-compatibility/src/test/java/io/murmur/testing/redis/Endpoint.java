@@ -1,4 +1,4 @@
-package io.murmur.redis;
+package io.murmur.testing.redis;
 
 /** Where a server answers Redis clients. */
 record Endpoint(String host, int port) {

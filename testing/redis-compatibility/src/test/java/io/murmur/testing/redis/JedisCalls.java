@@ -1,4 +1,4 @@
-package io.murmur.redis;
+package io.murmur.testing.redis;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.murmur.redis;
+package io.murmur.testing.redis;
 
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.murmur.redis;
+package io.murmur.testing.redis;
 
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.murmur.redis;
+package io.murmur.testing.redis;
 
 import java.io.BufferedReader;
 import java.io.IOException;
