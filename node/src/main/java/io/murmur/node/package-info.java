@@ -9,7 +9,7 @@
  *   <li>{@link io.murmur.node.EngineConfiguration}, {@link io.murmur.node.NettyLoop}: what its {@link io.murmur.engine.Engine} runs on.
  *   <li>{@link io.murmur.node.Server}, {@link io.murmur.node.ServerConnection}: the port for nodes and clients.
  *   <li>{@link io.murmur.node.PeerLinks}: connections to the other nodes, and who is believed to be alive.
- *   <li>{@link io.murmur.node.Control}: the control loop's links, and what clients wait for; {@link io.murmur.node.Identity}: who this node is.
+ *   <li>{@link io.murmur.node.Control}: the control loop's links, and what clients wait for; {@link io.murmur.storage.identity.Identity}: who this node is.
  *   <li>{@link io.murmur.node.http.pages.NodePages}: what operators see over HTTP ({@link io.murmur.node.http}): {@link io.murmur.node.http.pages.HealthPages},
  *       {@link io.murmur.node.http.pages.ClusterPages} (their content: {@link io.murmur.node.http.pages.ClusterJson}), {@link io.murmur.node.http.pages.RepairPages} ({@link
  *       io.murmur.node.http.pages.RepairJson}), {@link io.murmur.node.http.pages.RequestPages} ({@link io.murmur.node.http.pages.TraceJson}), {@link

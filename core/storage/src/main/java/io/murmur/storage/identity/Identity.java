@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.storage.identity;
 
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.ring.NodeId;
@@ -8,14 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /** Identity of this node: a random UUID, made at the first start and kept with the data. An empty data folder is another node. */
-final class Identity {
+public final class Identity {
 
     private static final String FILE = "identity/node-id";
     private static final String GENERATION = "identity/generation";
 
     private Identity() {}
 
-    static NodeId loadOrMake(Disk disk) throws IOException {
+    /** Returns the id stored in the data folder, creating and storing one if there is none. Performs blocking I/O. */
+    public static NodeId loadOrMake(Disk disk) throws IOException {
         if (disk.list("identity").contains(FILE)) {
             String text = new String(read(disk, FILE), StandardCharsets.US_ASCII).strip();
             try {

@@ -1,9 +1,8 @@
-package io.murmur.membership;
+package io.murmur.storage.identity;
 
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.message.IdentityClaim;
 import io.murmur.kernel.ring.ClusterId;
-import io.murmur.node.Identity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
