@@ -49,7 +49,7 @@ public final class LoadMeter {
         EndpointLoad load = load(
                 all.since(former),
                 now - formerNanos,
-                stored.tableBytes.get() + stored.memtableBytes.get(),
+                stored.tableBytes() + stored.memtableBytes(),
                 parts.stream().mapToLong(OfShard::hints).sum());
         former = all;
         formerNanos = now;

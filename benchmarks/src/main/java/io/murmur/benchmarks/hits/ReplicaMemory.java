@@ -84,13 +84,13 @@ final class ReplicaMemory implements BoundedCache, AutoCloseable {
     @Override
     public boolean request(int id) {
         Key key = key(id);
-        long readsBefore = store.counters().sstableReads.sum();
+        long readsBefore = store.counters().sstableReads();
         if (read(key) == null) {
             write(id, key);
             return false;
         }
         answered++;
-        return store.counters().sstableReads.sum() == readsBefore;
+        return store.counters().sstableReads() == readsBefore;
     }
 
     /** Requests that found their object, in memory or in a table. */
@@ -139,7 +139,7 @@ final class ReplicaMemory implements BoundedCache, AutoCloseable {
         }
         tableBytes += requests.bytes(id);
         mostTableBytes = Math.max(mostTableBytes, tableBytes);
-        long flushesNow = store.counters().flushes.sum();
+        long flushesNow = store.counters().flushes();
         if (flushesNow != flushes) {
             flushes = flushesNow;
             tableBytes = 0;

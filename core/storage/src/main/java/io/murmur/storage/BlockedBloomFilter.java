@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * Bloom filter in which all bits of a key lie in one block of 32 bytes, so that a key costs one miss of the processor's cache (Putze, Sanders and Singler 2007). A key has one bit in each of
  * its block's eight words. Filled by one thread, and then read by any.
  */
-final class BlockedBloomFilter implements KeyFilter {
+final class BlockedBloomFilter {
 
     /** For less than one false positive in a hundred. */
     private static final int BITS_PER_KEY = 11;
@@ -53,8 +53,12 @@ final class BlockedBloomFilter implements KeyFilter {
         }
     }
 
-    @Override
-    public boolean mayHold(Key key, long hash) {
+    /**
+     * Returns false only if the key was never added.
+     *
+     * @param hash the key's {@link KeyHash}, which the caller computes once for all tables
+     */
+    boolean mayHold(long hash) {
         int first = firstWord(hash);
         int missing = 0;
         // Without a branch the processor fetches the blocks of several tables at once.
@@ -64,8 +68,8 @@ final class BlockedBloomFilter implements KeyFilter {
         return missing == 0;
     }
 
-    @Override
-    public int touch(long hash) {
+    /** Prefetches the block of a {@link KeyHash} into the CPU cache. The result has no meaning. */
+    int touch(long hash) {
         int first = firstWord(hash);
         return words[first] + words[first + WORDS_PER_BLOCK - 1];
     }

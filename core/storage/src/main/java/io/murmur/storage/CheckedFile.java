@@ -52,7 +52,7 @@ final class CheckedFile {
      */
     Content read(String remedy) throws IOException {
         disk.syncFolder(folder());
-        byte[] bytes = LogReplay.readAll(disk, name);
+        byte[] bytes = DiskFiles.readAll(disk, name);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (bytes.length >= CHECKED_FROM) {
             long magic = in.getLong();

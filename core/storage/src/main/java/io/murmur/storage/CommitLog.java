@@ -40,7 +40,7 @@ final class CommitLog {
     private static final int SHORT_GROUP_BYTES = 32 << 10;
 
     private final Disk disk;
-    private final StoreSettings settings;
+    private final int segmentBytes;
     private final Clock clock;
     private final Executor thread;
     private final Fatal fatal;
@@ -69,11 +69,14 @@ final class CommitLog {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(FIRST_BUFFER_BYTES);
 
     /**
+     * @param segmentBytes size at which a new segment is started
+     * @param freeDiskFloor fraction of the disk, 0 to 1, that must be free for writes to be accepted
      * @param replayed the segments that are there, and how much of the last is valid
      */
     CommitLog(
             Disk disk,
-            StoreSettings settings,
+            int segmentBytes,
+            double freeDiskFloor,
             Clock clock,
             Executor thread,
             Fatal fatal,
@@ -82,7 +85,7 @@ final class CommitLog {
             Callbacks callbacks)
             throws IOException {
         this.disk = disk;
-        this.settings = settings;
+        this.segmentBytes = segmentBytes;
         this.clock = clock;
         this.thread = thread;
         this.fatal = fatal;
@@ -95,7 +98,7 @@ final class CommitLog {
         this.segment = replayed.lastSegment();
         this.lengthOfFormer = replayed.validLengthOfLast();
         this.promised = replayed.promised();
-        this.floorBytes = (long) (disk.totalBytes() * settings.freeDiskFloor());
+        this.floorBytes = (long) (disk.totalBytes() * freeDiskFloor);
     }
 
     /**
@@ -132,11 +135,11 @@ final class CommitLog {
         }
         if (keep(group)) {
             for (LogBatch batch : group) {
-                batch.segment = segment;
+                batch.storedIn(segment);
             }
         }
         group.forEach(giveBack);
-        if (appender != null && appender.size() >= settings.logSegmentBytes()) {
+        if (appender != null && appender.size() >= segmentBytes) {
             roll();
         }
     }
@@ -177,22 +180,17 @@ final class CommitLog {
         buffer.clear();
         int all = 0;
         for (LogBatch batch : group) {
-            all = Math.addExact(all, LogFormat.RECORD_HEADER_BYTES + batch.bytes.length());
+            all = Math.addExact(all, batch.recordBytes());
         }
         if (buffer.capacity() < all) {
             buffer = ByteBuffer.allocateDirect(Math.max(all, Math.min(KEPT_BUFFER_BYTES, 2 * buffer.capacity())));
         }
         for (LogBatch batch : group) {
-            int length = batch.bytes.length();
-            int from = buffer.position();
-            buffer.position(from + LogFormat.RECORD_HEADER_BYTES);
-            batch.bytes.copyTo(buffer);
-            LogFormat.writeRecordHeader(buffer, from, length, segment, syncedLength, batch.promised);
-            promised = SsTable.greater(promised, batch.promised);
+            batch.writeRecord(buffer, segment, syncedLength);
+            promised = Timestamps.max(promised, batch.promised());
         }
         buffer.flip();
-        counters.logGroups.increment();
-        counters.logBytes.add(buffer.remaining());
+        counters.recordLogGroup(buffer.remaining());
         if (all < SHORT_GROUP_BYTES && anyNeedsSync(group)) {
             current.expectShortSyncs();
         }
@@ -205,7 +203,7 @@ final class CommitLog {
 
     private static boolean anyNeedsSync(List<LogBatch> group) {
         for (LogBatch batch : group) {
-            if (batch.needsSync) {
+            if (batch.needsSync()) {
                 return true;
             }
         }
@@ -225,7 +223,7 @@ final class CommitLog {
             return refuse(group, StorageFault.STOPPED, "fsync of the commit log failed: " + e.getMessage());
         }
         syncedLength = current.size();
-        counters.logSyncs.note(clock.monotonicNanos() - start);
+        counters.recordLogSync(clock.monotonicNanos() - start);
         return true;
     }
 
@@ -275,7 +273,7 @@ final class CommitLog {
         segments.add(next);
         syncedLength = fresh.size();
         wholeLength = syncedLength;
-        counters.logSegments.set(segments.size());
+        counters.updateLogSegments(segments.size());
         begun.run();
         return fresh;
     }
@@ -344,7 +342,7 @@ final class CommitLog {
         } catch (IOException ignored) {
             // A segment that stays is replayed once more, which changes nothing; the next round deletes it.
         }
-        counters.logSegments.set(segments.size());
+        counters.updateLogSegments(segments.size());
         deleted.accept(segments.isEmpty() ? Long.MAX_VALUE : segments.get(0));
     }
 

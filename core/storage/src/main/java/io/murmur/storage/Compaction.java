@@ -176,7 +176,7 @@ final class Compaction {
             purge.written(fresh);
             purge.keptFor(fresh, keptFor, kept);
         }
-        counters.purged.add(purged);
+        counters.recordPurged(purged);
         merged.forEach(SsTable::release);
     }
 

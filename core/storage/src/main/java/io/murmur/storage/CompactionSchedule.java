@@ -83,7 +83,7 @@ final class CompactionSchedule {
         try {
             tables.replace(cleared, null);
             purge.merged(cleared);
-            cleared.forEach(table -> counters.purged.add(table.facts().entries()));
+            cleared.forEach(table -> counters.recordPurged(table.facts().entries()));
         } catch (IOException e) {
             LOG.warn(
                     "tables that have been cleared could not be dropped; the next flush tries again: {}", e.toString());
@@ -98,7 +98,7 @@ final class CompactionSchedule {
             } else if (compaction.step()) {
                 background.execute(() -> step(compaction));
             } else {
-                counters.compactions.increment();
+                counters.recordCompaction();
                 end();
                 beginIfDue();
             }

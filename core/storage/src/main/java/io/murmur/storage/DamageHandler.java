@@ -3,7 +3,6 @@ package io.murmur.storage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,8 +24,15 @@ final class DamageHandler {
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
     private final StoreCounters counters;
-    private final List<ShardStore> shards;
+    private final Listener listener;
     private final Set<Long> found = new HashSet<>();
+
+    /** Is notified, on a background thread, after a damaged table has been removed from the live set. */
+    @FunctionalInterface
+    interface Listener {
+        /** Reports the range of slots, inclusive, in which the table may have held cells. */
+        void tableLost(int firstSlot, int lastSlot);
+    }
 
     DamageHandler(
             SsTableSet tables,
@@ -34,20 +40,20 @@ final class DamageHandler {
             StoreThreads threads,
             BackgroundJobs jobs,
             StoreCounters counters,
-            List<ShardStore> shards) {
+            Listener listener) {
         this.tables = tables;
         this.slotMetadata = slotMetadata;
         this.threads = threads;
         this.jobs = jobs;
         this.counters = counters;
-        this.shards = shards;
+        this.listener = listener;
     }
 
     /** A table has been found damaged. Only the first time, and only while it counts, something follows. */
     void found(long number, String what) {
         for (SsTable table : tables.tables()) {
             if (table.number() == number && isFirst(number)) {
-                counters.sstableFaults.increment();
+                counters.recordDamagedTable();
                 LOG.error("{}", what);
                 slotMetadata.loseLeaving(
                         table.facts().firstSlot(), table.facts().lastSlot(), what);
@@ -75,12 +81,7 @@ final class DamageHandler {
                     }));
             return;
         }
-        int firstSlot = table.facts().firstSlot();
-        int lastSlot = table.facts().lastSlot();
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.toShard(index, () -> shard.lost(firstSlot, lastSlot));
-        }
+        listener.tableLost(table.facts().firstSlot(), table.facts().lastSlot());
     }
 
     private void setAsideLater(SsTable table) {

@@ -90,7 +90,7 @@ final class Flush {
     private void end(Memtable table, @Nullable IOException failure, Runnable flushed) {
         running = false;
         if (failure == null) {
-            counters.flushes.increment();
+            counters.recordFlush();
             memory.drop(table);
             flushed.run();
             tellWhoWaits();
@@ -118,7 +118,7 @@ final class Flush {
         }
         try {
             tables.replace(List.of(), write(oldest));
-            counters.flushes.increment();
+            counters.recordFlush();
             memory.drop(oldest);
         } catch (IOException e) {
             LOG.warn("a memtable could not be flushed at start, and will be again: {}", e.toString());

@@ -34,9 +34,9 @@ final class IdleFlush {
     }
 
     private void awaitQuiet() {
-        long writes = counters.writes.sum();
+        long writes = counters.writes();
         threads.timers().after(QUIET, () -> {
-            if (counters.writes.sum() == writes) {
+            if (counters.writes() == writes) {
                 flush();
             } else {
                 awaitQuiet();

@@ -7,6 +7,7 @@ import io.murmur.kernel.Storage.WriteOutcome;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.wire.WireWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,28 +28,27 @@ final class LogBatch {
     private static final int BYTES_OF_A_PROMISE = 64;
 
     /** Whose batch it is. */
-    final int shard;
+    private final int shard;
 
-    final WireWriter bytes = WireWriter.sharing();
-    final List<Waiting> writes = new ArrayList<>();
+    private final WireWriter bytes = WireWriter.sharing();
+    private final List<Waiting> writes = new ArrayList<>();
     /** Who waits for the promises. */
-    final List<Consumer<PromiseOutcome>> promises = new ArrayList<>();
+    private final List<Consumer<PromiseOutcome>> promises = new ArrayList<>();
     /** To be run once these writes, and so all before them, have taken effect. */
-    final List<Runnable> settled = new ArrayList<>();
+    private final List<Runnable> settled = new ArrayList<>();
 
-    boolean needsSync;
+    private boolean needsSync;
 
     /** The greatest timestamp promised, or 0. */
-    long promised;
+    private long promised;
 
     /** Set by the log: the segment that holds this batch. */
-    long segment;
+    private long segment;
 
     /** Set by the log when it could not keep the batch. */
-    @Nullable
-    StorageFault fault;
+    private @Nullable StorageFault fault;
 
-    String faultDetail = "";
+    private String faultDetail = "";
 
     /** Those of the first writes. They are noted only when a read asks, and on the shard's thread, whoever has the batch. */
     private final Set<Key> keys = new HashSet<>();
@@ -80,7 +80,7 @@ final class LogBatch {
     }
 
     void promise(long timestamp, Consumer<PromiseOutcome> then) {
-        promised = SsTable.greater(promised, timestamp);
+        promised = Timestamps.max(promised, timestamp);
         promises.add(then);
         needsSync = true;
     }
@@ -104,7 +104,77 @@ final class LogBatch {
         faultDetail = detail;
     }
 
-    void clear() {
+    int shard() {
+        return shard;
+    }
+
+    /** Returns the writes in the order in which they were added. */
+    List<Waiting> writes() {
+        return writes;
+    }
+
+    boolean needsSync() {
+        return needsSync;
+    }
+
+    /** Returns the greatest timestamp promised in this batch, or 0. */
+    long promised() {
+        return promised;
+    }
+
+    /** Returns the size of this batch's log record, header included. */
+    int recordBytes() {
+        return LogFormat.RECORD_HEADER_BYTES + bytes.length();
+    }
+
+    /** Appends this batch to the buffer as one log record. */
+    void writeRecord(ByteBuffer buffer, long intoSegment, long syncedLength) {
+        int length = bytes.length();
+        int from = buffer.position();
+        buffer.position(from + LogFormat.RECORD_HEADER_BYTES);
+        bytes.copyTo(buffer);
+        LogFormat.writeRecordHeader(buffer, from, length, intoSegment, syncedLength, promised);
+    }
+
+    /** Records that the log has stored this batch in the given segment. */
+    void storedIn(long logSegment) {
+        segment = logSegment;
+    }
+
+    long segment() {
+        return segment;
+    }
+
+    /** Returns why the log could not store this batch, or null if it was stored. */
+    @Nullable
+    StorageFault fault() {
+        return fault;
+    }
+
+    String faultDetail() {
+        return faultDetail;
+    }
+
+    /** Returns whether this batch was stored without asking for an fsync, so that a periodic one must follow. */
+    boolean needsLaterSync() {
+        return !needsSync && fault == null;
+    }
+
+    /** Registers a callback that runs once this batch, and so every earlier one, has been applied. */
+    void whenSettled(Runnable callback) {
+        settled.add(callback);
+    }
+
+    /** Reports the outcome of this batch to the callers of {@link #promise}. */
+    void answerPromises() {
+        for (Consumer<PromiseOutcome> promise : promises) {
+            promise.accept(fault == null ? new PromiseOutcome.Kept() : new PromiseOutcome.Refused(fault, faultDetail));
+        }
+    }
+
+    /** Runs the callbacks of {@link #whenSettled}, and empties this batch for reuse. */
+    void settle() {
+        settled.forEach(Runnable::run);
         bytes.clear();
         writes.clear();
         notedWrites = 0;

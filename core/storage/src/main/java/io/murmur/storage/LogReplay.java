@@ -62,7 +62,7 @@ final class LogReplay {
             // A deletion that a process did not live to sync must not be undone once later ones are durable.
             disk.syncFolder(CommitLog.FOLDER);
         }
-        byte[] next = segments.isEmpty() ? new byte[0] : readAll(disk, CommitLog.nameOf(segments.get(0)));
+        byte[] next = segments.isEmpty() ? new byte[0] : DiskFiles.readAll(disk, CommitLog.nameOf(segments.get(0)));
         long validLengthOfLast = -1;
         for (int i = 0; i < segments.size(); i++) {
             long segment = segments.get(i);
@@ -70,7 +70,7 @@ final class LogReplay {
             @Nullable Long toldByNext = null;
             if (i + 1 < segments.size()) {
                 long following = segments.get(i + 1);
-                next = readAll(disk, CommitLog.nameOf(following));
+                next = DiskFiles.readAll(disk, CommitLog.nameOf(following));
                 if (following == segment + 1) {
                     LogFormat.Header header = LogFormat.headerOf(next, following);
                     toldByNext = header == null ? null : header.lengthOfFormer();
@@ -145,7 +145,7 @@ final class LogReplay {
         if (header == null) {
             at = 0;
         } else {
-            promised = SsTable.greater(promised, header.promised());
+            promised = Timestamps.max(promised, header.promised());
             for (LogFormat.Found found = next(bytes, at, segment); found != null; found = next(bytes, at, segment)) {
                 replayRecord(segment, found);
                 at = found.end();
@@ -176,7 +176,7 @@ final class LogReplay {
     }
 
     private void replayRecord(long segment, LogFormat.Found record) throws IOException {
-        promised = SsTable.greater(promised, record.promised());
+        promised = Timestamps.max(promised, record.promised());
         for (Entry write : record.writes()) {
             sink.replay(segment, write);
         }
@@ -203,11 +203,4 @@ final class LogReplay {
         return segments;
     }
 
-    static byte[] readAll(Disk disk, String name) throws IOException {
-        try (Disk.Source source = disk.open(name)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
-            source.read(0, bytes);
-            return bytes.array();
-        }
-    }
 }

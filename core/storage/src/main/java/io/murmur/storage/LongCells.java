@@ -15,7 +15,7 @@ import org.mapdb.Store;
 /**
  * Cells with long values in a table: the value lies in the store as records of its own, each as long as MapDB keeps in one piece, and the row has the
  * rest of the cell and the records' numbers. MapDB takes seven times the memory of a longer record to read it, since it doubles an array until
- * all of it fits, and copies what it has each time. Rows of earlier versions, which have all of the cell, are read as well.
+ * all of it fits, and copies what it has each time.
  */
 final class LongCells {
 

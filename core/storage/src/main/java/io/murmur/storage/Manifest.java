@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The {@link CheckedFile file} that says which tables count: {@code how many 4 | their numbers 8 each}. It is there from the first start
- * on, so that a lost one is not taken for an empty store. Its magic is the version of the store's files: a build refuses a store of a later one, whose tables it would
- * take for damaged. It also tells whether there has ever been a {@link SlotMetadata}, so that a lost one of these is not taken for an empty one either.
+ * The {@link CheckedFile file} that lists the live SSTables: {@code count 4 | table numbers 8 each}.
+ *
+ * <p>It is written at the first start, so that a lost manifest is not mistaken for an empty store. The last byte of its
+ * magic is the format version of all the store's files. A data folder of any other version is rejected, because its
+ * files would otherwise be treated as damaged.
  */
 final class Manifest {
 
     private static final String NAME = "manifest/manifest";
-    private static final long MAGIC_WITHOUT_LEDGER = 0x4D75_726D_4D61_6E31L;
-    private static final long MAGIC_WITH_GUAVA_FILTERS = 0x4D75_726D_4D61_6E32L;
     private static final long MAGIC = 0x4D75_726D_4D61_6E33L;
     private static final String REMEDY = ", so it is not known which tables count; restore " + NAME
             + " from a copy, or start this node with an empty data folder";
@@ -29,21 +29,24 @@ final class Manifest {
         this.file = new CheckedFile(disk, fatal, NAME, "the manifest");
     }
 
-    /** Whether there must be a slotMetadata; none was before the first start, nor when it was written by earlier code. */
-    boolean tellsOfLedger() throws IOException {
-        return file.exists() && read().magic() >= MAGIC_WITH_GUAVA_FILTERS;
+    /**
+     * Checks the format version of the data folder. Must be called before any other file of the store is read.
+     *
+     * @return whether there is a manifest, which is false before the first start
+     * @throws IOException if the manifest is damaged or has another format version
+     */
+    boolean checkVersion() throws IOException {
+        if (!file.exists()) {
+            return false;
+        }
+        read();
+        return true;
     }
 
-    /** The tables that count; none, and a manifest that says so, at the first start. The slotMetadata must be there by now. */
+    /** Returns the numbers of the live tables. At the first start, writes an empty manifest. */
     List<Long> readOrBegin() throws IOException {
         if (file.exists()) {
-            CheckedFile.Content content = read();
-            List<Long> numbers = numbers(content);
-            if (content.magic() != MAGIC) {
-                prepare(numbers);
-                commit();
-            }
-            return numbers;
+            return numbers(read());
         }
         if (!disk.list(SsTable.FOLDER).isEmpty() || !disk.list(CommitLog.FOLDER).isEmpty()) {
             throw new IOException("the manifest is missing" + REMEDY);
@@ -55,13 +58,9 @@ final class Manifest {
 
     private CheckedFile.Content read() throws IOException {
         CheckedFile.Content content = file.read(REMEDY);
-        // The last byte of the magic counts the versions.
-        if (content.magic() >>> Byte.SIZE != MAGIC >>> Byte.SIZE || content.magic() < MAGIC_WITHOUT_LEDGER) {
+        DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
+        if (content.magic() != MAGIC) {
             throw file.damaged(REMEDY);
-        }
-        if (content.magic() > MAGIC) {
-            throw new IOException(
-                    "a later version has written this data folder, by " + NAME + "; start the version that wrote it");
         }
         return content;
     }

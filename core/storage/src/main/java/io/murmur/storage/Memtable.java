@@ -41,7 +41,7 @@ final class Memtable {
         return record == null ? null : records.cell(record);
     }
 
-    /** As {@link RowCache#expect}. */
+    /** Prefetches the records of these keys into the CPU cache. */
     void expect(List<Key> keys) {
         index.expect(keys);
     }

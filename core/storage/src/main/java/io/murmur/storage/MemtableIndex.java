@@ -122,7 +122,7 @@ final class MemtableIndex {
         }
     }
 
-    /** As {@link RowCache#expect}. */
+    /** Prefetches the records of these keys into the CPU cache. */
     void expect(List<Key> keys) {
         int[] slots = new int[keys.size()];
         for (int i = 0; i < slots.length; i++) {

@@ -31,7 +31,7 @@ final class Memtables {
         return cell;
     }
 
-    /** These keys are about to be written; see {@link RowCache#expect}. */
+    /** Prefetches the records of keys that are about to be written into the CPU cache. */
     void expect(List<Key> keys) {
         active.expect(keys);
         frozen.forEach(table -> table.expect(keys));

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>A cell past its slot's purge boundary is hidden, but as long as it lies somewhere it also hides what is older. So it may go only when nothing
  * older of its key can be left: in no table outside the merge; in no memtable; and in no log segment that a crash would replay. For the
- * last two see {@link PurgeCycle}, which lets a purge boundary count here only once every segment written before the purge boundary counted for writes is
+ * last two see {@code PurgeCycle}, which lets a purge boundary count here only once every segment written before the purge boundary counted for writes is
  * gone, and so all of its writes are in tables. Safe from any thread.
  */
 final class Purge {

@@ -61,10 +61,10 @@ public final class ReplicaStore implements AutoCloseable {
         this.threads = threads;
         this.idleFlush = new IdleFlush(shards, threads, counters);
         Manifest manifest = new Manifest(disk, fatal);
-        this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.tellsOfLedger());
+        this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
-        DamageHandler losses = new DamageHandler(tables, slotMetadata, threads, jobs, counters, shards);
-        SlotMetadataWriter ledgerWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
+        DamageHandler losses = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
+        SlotMetadataWriter metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
                     index,
@@ -73,7 +73,7 @@ public final class ReplicaStore implements AutoCloseable {
                     tables,
                     jobs,
                     slotMetadata,
-                    ledgerWriter,
+                    metadataWriter,
                     losses,
                     purge,
                     clears,
@@ -95,17 +95,18 @@ public final class ReplicaStore implements AutoCloseable {
         slotMetadata.beginAnew();
         CommitLog.Callbacks callbacks = new CommitLog.Callbacks(
                 this::giveBack, this::oldestNeeded, this::flushOldMemoryTables, this::segmentsDeleted);
-        this.log = new CommitLog(disk, settings, clock, threads.log(), fatal, counters, replayed, callbacks);
+        this.log = new CommitLog(
+                disk, settings.logSegmentBytes(), settings.freeDiskFloor(), clock, threads.log(), fatal, counters, replayed, callbacks);
         this.compactions = new CompactionSchedule(tables, threads.background(), jobs, losses, purge, counters);
         this.purges = new PurgeCycle(
                 shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::beginIfDue);
         this.greatestPromise = replayed.promised();
         long greatest = greatestPromise;
         for (SsTable table : tables.tables()) {
-            greatest = SsTable.greater(greatest, table.facts().greatestTimestamp());
+            greatest = Timestamps.max(greatest, table.facts().greatestTimestamp());
         }
         for (ShardStore shard : shards) {
-            greatest = SsTable.greater(greatest, shard.greatestReplayedTimestamp());
+            greatest = Timestamps.max(greatest, shard.greatestReplayedTimestamp());
             shard.begin(log, this::hasFlushed, purges::raisedSoon, this::hasCleared);
         }
         this.greatestTimestamp = greatest;
@@ -114,6 +115,14 @@ public final class ReplicaStore implements AutoCloseable {
         new Scrub(tables, threads, jobs, counters, losses).begin();
         if (hasPurgeBoundaries()) {
             purges.raisedSoon();
+        }
+    }
+
+    /** Notifies every shard that a damaged table with these slots has been removed. Thread-safe. */
+    private void tableLost(int firstSlot, int lastSlot) {
+        for (int index = 0; index < shards.size(); index++) {
+            ShardStore shard = shards.get(index);
+            threads.toShard(index, () -> shard.lost(firstSlot, lastSlot));
         }
     }
 
@@ -239,15 +248,15 @@ public final class ReplicaStore implements AutoCloseable {
         for (ShardStore shard : shards) {
             bytes += shard.memoryBytes();
         }
-        counters.memtableBytes.set(bytes);
+        counters.updateMemtableBytes(bytes);
         return counters;
     }
 
     /** On the log's thread. */
     private void giveBack(LogBatch batch) {
-        boolean syncLater = !batch.needsSync && batch.fault == null;
-        ShardStore shard = shards.get(batch.shard);
-        threads.toShard(batch.shard, () -> {
+        boolean syncLater = batch.needsLaterSync();
+        ShardStore shard = shards.get(batch.shard());
+        threads.toShard(batch.shard(), () -> {
             shard.done(batch);
             idleFlush.written(shard);
         });

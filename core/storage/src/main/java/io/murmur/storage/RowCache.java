@@ -4,6 +4,7 @@ import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -147,12 +148,12 @@ final class RowCache {
      * @param from where the part begins: 0 at first, then what the call before returned
      * @return where the next part begins, 0 when there is none
      */
-    long findUsed(long from, String cache, long upToTimestamp, Clears clears, List<Uses.Used> found) {
+    long findUsed(long from, String cache, long upToTimestamp, BiPredicate<Key, Cell> isCleared, List<Uses.Used> found) {
         return index.showSegment(from, row -> {
             if (rows.uses(row) > 0 && records.isValue(rows.record(row), cache, upToTimestamp)) {
                 Key key = records.key(rows.record(row));
                 Cell cell = records.cell(rows.record(row));
-                if (Cell.isGhost(cell) || clears.hides(key, cell)) {
+                if (Cell.isGhost(cell) || isCleared.test(key, cell)) {
                     // So that the next search passes it by.
                     rows.setUses(row, 0, true);
                 } else {

@@ -4,6 +4,7 @@ import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Uses of the cells in a shard's row cache, which is searched a part at a time, so that calls get their turn between. On the shard's thread. */
@@ -14,10 +15,12 @@ final class RowCacheUses implements Uses {
 
     private final WholeCells cells;
     private final Clears clears;
+    private final Executor shardThread;
 
-    RowCacheUses(WholeCells cells, Clears clears) {
+    RowCacheUses(WholeCells cells, Clears clears, Executor shardThread) {
         this.clears = clears;
         this.cells = cells;
+        this.shardThread = shardThread;
     }
 
     @Override
@@ -29,14 +32,14 @@ final class RowCacheUses implements Uses {
             long from, String cache, long upToTimestamp, int most, List<Used> found, Consumer<List<Used>> then) {
         long next = from;
         for (int part = 0; part < PARTS; part++) {
-            next = cells.rowCache().findUsed(next, cache, upToTimestamp, clears, found);
+            next = cells.rowCache().findUsed(next, cache, upToTimestamp, clears::hides, found);
             if (next == 0 || found.size() >= most) {
                 then.accept(found);
                 return;
             }
         }
         long rest = next;
-        cells.threads.toShard(cells.index, () -> find(rest, cache, upToTimestamp, most, found, then));
+        shardThread.execute(() -> find(rest, cache, upToTimestamp, most, found, then));
     }
 
     @Override

@@ -92,7 +92,7 @@ final class Scrub {
             if (!sum.matches(table.facts())) {
                 throw new IOException("wrong checksum or length");
             }
-            counters.tablesScrubbed.increment();
+            counters.recordTableScrubbed();
         } catch (IOException e) {
             underWay = null;
             losses.found(table.number(), "table " + table.number() + " is damaged: " + e.getMessage());

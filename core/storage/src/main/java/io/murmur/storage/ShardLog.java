@@ -125,18 +125,18 @@ final class ShardLog {
         } else if (last == null) {
             then.run();
         } else {
-            last.settled.add(then);
+            last.whenSettled(then);
         }
     }
 
     /** Calls back when all that is under way has its effect; at once when nothing is. */
     void whenAllApplied(Runnable then) {
         if (!filling.isEmpty()) {
-            filling.settled.add(then);
+            filling.whenSettled(then);
         } else if (inFlight != null) {
-            inFlight.settled.add(then);
+            inFlight.whenSettled(then);
         } else if (applying != null) {
-            applying.settled.add(then);
+            applying.whenSettled(then);
         } else {
             then.run();
         }
@@ -150,7 +150,7 @@ final class ShardLog {
     void done(LogBatch batch, Runnable apply) {
         inFlight = null;
         applying = batch;
-        appliedSegment = batch.segment;
+        appliedSegment = batch.segment();
         // First of all, so that the log is at work while this batch is applied.
         handOver();
         apply.run();
@@ -158,16 +158,10 @@ final class ShardLog {
         if (batch.equals(clearing)) {
             clearing = null;
         }
-        for (Consumer<PromiseOutcome> promise : batch.promises) {
-            promise.accept(
-                    batch.fault == null
-                            ? new PromiseOutcome.Kept()
-                            : new PromiseOutcome.Refused(batch.fault, batch.faultDetail));
-        }
+        batch.answerPromises();
         appliedSegment = Long.MAX_VALUE;
         applying = null;
-        batch.settled.forEach(Runnable::run);
-        batch.clear();
+        batch.settle();
         spares.push(batch);
     }
 

@@ -13,7 +13,7 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
 
     private final int index;
     private final SlotMetadata slotMetadata;
-    private final SlotMetadataWriter ledgerWriter;
+    private final SlotMetadataWriter metadataWriter;
     private final Purge purge;
     private final StoreThreads threads;
     private final IntPredicate owns;
@@ -36,14 +36,14 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
     ShardPurgeBoundaries(
             int index,
             SlotMetadata slotMetadata,
-            SlotMetadataWriter ledgerWriter,
+            SlotMetadataWriter metadataWriter,
             Purge purge,
             StoreThreads threads,
             IntPredicate owns,
             Host host) {
         this.index = index;
         this.slotMetadata = slotMetadata;
-        this.ledgerWriter = ledgerWriter;
+        this.metadataWriter = metadataWriter;
         this.purge = purge;
         this.threads = threads;
         this.owns = owns;
@@ -92,7 +92,7 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
                         count(firstSlot, lastSlot);
                         then.run();
                     }));
-            ledgerWriter.writeSoon();
+            metadataWriter.writeSoon();
         });
     }
 

@@ -5,12 +5,17 @@ import io.murmur.kernel.Durability;
 import io.murmur.kernel.PurgeBoundaries;
 import io.murmur.kernel.Rebuild;
 import io.murmur.kernel.Storage;
+import io.murmur.kernel.Storage.ScanOutcome;
+import io.murmur.kernel.Storage.WriteOutcome;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.kernel.ring.Slots;
 import io.murmur.kernel.wire.WireWriter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +40,11 @@ final class ShardStore implements Storage {
 
     private final int index;
     private final StoreSettings settings;
+    private final StoreThreads threads;
+    private final Executor ownThread;
     private final SsTableSet tables;
+    private final SsTableReads reads;
+    private final SlotMetadataWriter metadataWriter;
     private final SlotMetadata slotMetadata;
     private final Clears clears;
     private final StoreCounters counters;
@@ -47,7 +56,7 @@ final class ShardStore implements Storage {
     private final ShardPurgeBoundaries purgeBoundaries;
     private final Visibility visibility;
     private final ShardScans scans;
-    private final ShardRebuild rebuild;
+    private final ShardRebuild rebuild = new ShardRebuild();
     private @Nullable CellObserver observer;
     private Runnable whenFlushed = () -> {};
     private Runnable whenRaised = () -> {};
@@ -64,36 +73,39 @@ final class ShardStore implements Storage {
             SsTableSet tables,
             BackgroundJobs jobs,
             SlotMetadata slotMetadata,
-            SlotMetadataWriter ledgerWriter,
+            SlotMetadataWriter metadataWriter,
             DamageHandler losses,
             Purge purge,
             Clears clears,
             StoreCounters counters) {
         this.index = index;
         this.settings = settings;
+        this.threads = threads;
+        this.ownThread = task -> threads.toShard(index, task);
         this.tables = tables;
+        this.reads = new SsTableReads(index, tables, threads, jobs, losses);
+        this.metadataWriter = metadataWriter;
         this.slotMetadata = slotMetadata;
         this.clears = clears;
         this.counters = counters;
         PackedCells records = new PackedCells();
         this.memory = new Memtables(records);
-        this.cells =
-                new WholeCells(index, settings, threads, records, memory, tables, jobs, slotMetadata, losses, counters);
+        this.cells = new WholeCells(
+                settings.rowCacheBytes() / settings.shards(), records, memory, tables, reads, slotMetadata, counters);
         this.flush = new Flush(index, memory, tables, clears, threads, jobs, counters);
         this.log = new ShardLog(index, threads, settings.maxPendingBytes(), this::updateOldestNeeded);
-        this.late = new LateWrites(task -> threads.toShard(index, task));
+        this.late = new LateWrites(ownThread);
         this.purgeBoundaries = new ShardPurgeBoundaries(
-                index, slotMetadata, ledgerWriter, purge, threads, this::owns, new PurgeBoundariesOfStore());
+                index, slotMetadata, metadataWriter, purge, threads, this::owns, new PurgeBoundariesOfStore());
         this.visibility = new Visibility(purgeBoundaries, clears);
-        this.scans = new ShardScans(cells, visibility, slotMetadata, this::owns);
-        this.rebuild = new ShardRebuild(this, scans, index, slotMetadata, ledgerWriter, threads, this::owns);
+        this.scans = new ShardScans(memory, reads, visibility, slotMetadata, this::owns);
     }
 
     // ---- recovery, before the first call
 
     /** A write found in the log. Blocks when a memtable is full. */
     void replay(long segment, Entry write) {
-        greatestReplayedTimestamp = SsTable.greater(
+        greatestReplayedTimestamp = Timestamps.max(
                 greatestReplayedTimestamp, write.cell().version().timestamp());
         memory.write(write.key(), write.cell(), segment);
         if (ClearMark.isKey(write.key())) {
@@ -153,7 +165,7 @@ final class ShardStore implements Storage {
         }
         Cell cell = cells.hot(key);
         if (cell != null) {
-            counters.rowCacheHits.increment();
+            counters.recordRowCacheHit();
             then.accept(visibility.found(key, cell));
         } else {
             cells.find(key, outcome -> then.accept(asSeen(key, outcome)));
@@ -166,7 +178,7 @@ final class ShardStore implements Storage {
         if (cell == null) {
             return null;
         }
-        counters.rowCacheHits.increment();
+        counters.recordRowCacheHit();
         return visibility.found(key, cell);
     }
 
@@ -177,7 +189,7 @@ final class ShardStore implements Storage {
 
     @Override
     public Uses uses() {
-        return new RowCacheUses(cells, clears);
+        return new RowCacheUses(cells, clears, ownThread);
     }
 
     /**
@@ -211,7 +223,7 @@ final class ShardStore implements Storage {
     }
 
     /** Refuses a write if too much is waiting already. */
-    boolean hasRoom(Cell cell, Consumer<WriteOutcome> then) {
+    private boolean hasRoom(Cell cell, Consumer<WriteOutcome> then) {
         boolean isLong = cell.weightBytes() >= LONG_CELL_BYTES;
         if (log.isFull(isLong)) {
             refuse(then, StorageFault.OVERLOADED, log.waiting());
@@ -222,15 +234,15 @@ final class ShardStore implements Storage {
             refuse(then, StorageFault.OVERLOADED, memory.frozen() + " memtables wait for their flush");
             return false;
         }
-        if (cells.lookUps + late.undecided() >= WholeCells.MAX_LOOK_UPS) {
-            refuse(then, StorageFault.OVERLOADED, cells.lookUps + " table look-ups wait");
+        if (reads.isFull(late.undecided())) {
+            refuse(then, StorageFault.OVERLOADED, reads.backlog());
             return false;
         }
-        counters.writes.increment();
+        counters.recordWrite();
         return true;
     }
 
-    void log(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+    private void log(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
         log.add(key, cell, durability, then);
     }
 
@@ -288,7 +300,7 @@ final class ShardStore implements Storage {
     }
 
     private void refuse(Consumer<WriteOutcome> then, StorageFault fault, String detail) {
-        counters.refusedWrites.increment();
+        counters.recordRefusedWrite();
         then.accept(new WriteOutcome.Refused(fault, detail));
     }
 
@@ -303,11 +315,12 @@ final class ShardStore implements Storage {
     }
 
     private void apply(LogBatch batch) {
-        cells.forEachExpected(batch.writes, waiting -> {
-            if (batch.fault == null) {
-                apply(waiting, batch.segment);
+        StorageFault fault = batch.fault();
+        cells.forEachExpected(batch.writes(), waiting -> {
+            if (fault == null) {
+                apply(waiting, batch.segment());
             } else {
-                refuse(waiting.then(), batch.fault, batch.faultDetail);
+                refuse(waiting.then(), fault, batch.faultDetail());
             }
         });
     }
@@ -358,7 +371,7 @@ final class ShardStore implements Storage {
     }
 
     /** What is read of these slots may be something else from now on. */
-    void tellOfChange(int firstSlot, int lastSlot) {
+    private void tellOfChange(int firstSlot, int lastSlot) {
         if (observer != null) {
             observer.changed(firstSlot, lastSlot);
         }
@@ -459,7 +472,7 @@ final class ShardStore implements Storage {
 
     /** A table that held cells of these slots has been set aside; the slots are refused already. */
     void lost(int firstSlot, int lastSlot) {
-        cells.losses++;
+        reads.tableLost();
         slotMetadata.hasLeft(firstSlot, lastSlot, this::owns);
         boolean isMine = false;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
@@ -478,5 +491,85 @@ final class ShardStore implements Storage {
 
     private boolean owns(int slot) {
         return settings.shardOfSlot().applyAsInt(slot) == index;
+    }
+
+    /** Rebuilds this shard's damaged slots with cells from the other replicas. */
+    private final class ShardRebuild implements Rebuild {
+
+        /** Callbacks of rebuilds that ended while the damaged table was still live, and so must be repeated. */
+        private final List<Runnable> rebuiltInVain = new ArrayList<>();
+
+        private @Nullable Runnable whenDue;
+
+        /** A damaged table has been set aside, and with it slots of this shard. */
+        void hasLost() {
+            if (whenDue != null) {
+                whenDue.run();
+            }
+            List<Runnable> inVain = List.copyOf(rebuiltInVain);
+            rebuiltInVain.clear();
+            inVain.forEach(Runnable::run);
+        }
+
+        @Override
+        public boolean isDue(int slot) {
+            return slotMetadata.isDamaged(slot);
+        }
+
+        @Override
+        public void whenDue(Runnable then) {
+            whenDue = then;
+            for (int slot = 0; slot < Slots.COUNT; slot++) {
+                if (owns(slot) && slotMetadata.isDamaged(slot)) {
+                    then.run();
+                    return;
+                }
+            }
+        }
+
+        @Override
+        public void write(Key key, Cell cell, Consumer<WriteOutcome> then) {
+            // However old: of what the other owners hold, this slot's purge boundary says nothing.
+            if (hasRoom(cell, then)) {
+                log(key, cell, Durability.FSYNC, then);
+            }
+        }
+
+        @Override
+        public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
+            scans.scanAll(firstSlot, lastSlot, after, limit, then);
+        }
+
+        @Override
+        public void done(int firstSlot, int lastSlot, Runnable then) {
+            settled(() -> {
+                boolean isMended = slotMetadata.mend(
+                        firstSlot, lastSlot, ShardStore.this::owns, () -> threads.toShard(index, () -> mended(firstSlot, lastSlot, then)));
+                if (isMended) {
+                    metadataWriter.writeSoon();
+                } else {
+                    rebuiltInVain.add(() -> dueAgain(then));
+                }
+            });
+        }
+
+        private void mended(int firstSlot, int lastSlot, Runnable then) {
+            boolean isDueAgain = slotMetadata.serve(firstSlot, lastSlot, ShardStore.this::owns);
+            // Scans see them again.
+            tellOfChange(firstSlot, lastSlot);
+            if (isDueAgain) {
+                dueAgain(then);
+            } else {
+                then.run();
+            }
+        }
+
+        /** First the answer, so that whoever has rebuilt is free to begin once more. */
+        private void dueAgain(Runnable then) {
+            then.run();
+            if (whenDue != null) {
+                whenDue.run();
+            }
+        }
     }
 }

@@ -36,11 +36,11 @@ final class SsTable {
     private final boolean verified;
     private final DB db;
     private final BTreeMap<byte[], byte[]> cells;
-    private final KeyFilter filter;
+    private final BlockedBloomFilter filter;
     private final AtomicInteger readers = new AtomicInteger(1);
 
     private SsTable(
-            long number, Facts facts, boolean verified, DB db, BTreeMap<byte[], byte[]> cells, KeyFilter filter) {
+            long number, Facts facts, boolean verified, DB db, BTreeMap<byte[], byte[]> cells, BlockedBloomFilter filter) {
         this.number = number;
         this.facts = facts;
         this.verified = verified;
@@ -78,11 +78,6 @@ final class SsTable {
     static void delete(Disk disk, long number) throws IOException {
         disk.delete(fileOf(number));
         disk.delete(factsFileOf(number));
-    }
-
-    /** The greater of two timestamps, which are unsigned. */
-    static long greater(long a, long b) {
-        return Long.compareUnsigned(a, b) >= 0 ? a : b;
     }
 
     /**
@@ -153,10 +148,10 @@ final class SsTable {
      * @param hash the key's {@link KeyHash}
      */
     boolean mayHold(Key key, long hash) {
-        return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mayHold(key, hash);
+        return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mayHold(hash);
     }
 
-    /** As {@link KeyFilter#touch}. */
+    /** As {@link BlockedBloomFilter#touch}. */
     int touchFilter(long hash) {
         return filter.touch(hash);
     }

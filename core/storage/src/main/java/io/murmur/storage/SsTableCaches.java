@@ -18,9 +18,6 @@ import java.util.TreeMap;
  */
 record SsTableCaches(List<Share> shares, List<Entry> marks) {
 
-    /** What is to be assumed of a table that does not tell: it is from before caches could be cleared. */
-    static final SsTableCaches NONE = new SsTableCaches(List.of(), List.of());
-
     /**
      * Cells of one cache.
      *
@@ -31,7 +28,7 @@ record SsTableCaches(List<Share> shares, List<Entry> marks) {
             return new Share(
                     cache,
                     entries + 1,
-                    SsTable.greater(greatestTimestamp, cell.version().timestamp()));
+                    Timestamps.max(greatestTimestamp, cell.version().timestamp()));
         }
     }
 

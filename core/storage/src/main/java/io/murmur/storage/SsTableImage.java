@@ -116,7 +116,7 @@ final class SsTableImage {
                     .readOnly()
                     .make();
         }
-        byte[] bytes = LogReplay.readAll(disk, name);
+        byte[] bytes = DiskFiles.readAll(disk, name);
         Volume volume = ByteArrayVol.FACTORY.makeVolume(null, false);
         volume.ensureAvailable(bytes.length);
         for (int at = 0; at < bytes.length; at += 1 << 16) {

@@ -1,15 +1,10 @@
 package io.murmur.storage;
 
-import com.google.common.hash.BloomFilter;
-import com.google.common.hash.PrimitiveSink;
 import io.murmur.kernel.Disk;
-import io.murmur.kernel.data.Key;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,14 +16,9 @@ import java.util.zip.CRC32C;
  *           | deaths 8 | oldest death 8 | how many are sampled 4 | each: slot 2, moment 8
  *           | how long what is known of the caches is 4 | that ({@link SsTableCaches}) | {@link BlockedBloomFilter}
  * </pre>
- *
- * <p>Older files have other magics, and Guava's Bloom filter. The oldest are from before caches, and before that deaths, were counted: nothing stands for those in them.
  */
-record SsTableMetadata(SsTable.Facts facts, KeyFilter filter) {
+record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
 
-    private static final long MAGIC_WITHOUT_DEATHS = 0x4D75_726D_4661_6331L;
-    private static final long MAGIC_WITHOUT_CACHES = 0x4D75_726D_4661_6332L;
-    private static final long MAGIC_WITH_GUAVA_FILTER = 0x4D75_726D_4661_6333L;
     private static final long MAGIC = 0x4D75_726D_4661_6334L;
     private static final int CHECKED_FROM = 12;
     private static final int DEATHS_FROM = 52;
@@ -90,7 +80,7 @@ record SsTableMetadata(SsTable.Facts facts, KeyFilter filter) {
     }
 
     static SsTableMetadata read(Disk disk, String name) throws IOException {
-        byte[] bytes = LogReplay.readAll(disk, name);
+        byte[] bytes = DiskFiles.readAll(disk, name);
         if (bytes.length < DEATHS_FROM) {
             throw new IOException(name + " is damaged: cut short");
         }
@@ -98,9 +88,12 @@ record SsTableMetadata(SsTable.Facts facts, KeyFilter filter) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, CHECKED_FROM, bytes.length - CHECKED_FROM);
         long magic = in.getLong();
-        boolean isKnown = magic >= MAGIC_WITHOUT_DEATHS && magic <= MAGIC;
-        if (!isKnown || in.getInt() != (int) crc.getValue()) {
+        if (in.getInt() != (int) crc.getValue()) {
             throw new IOException(name + " is damaged: wrong checksum");
+        }
+        DiskFiles.checkVersion(name, magic, MAGIC);
+        if (magic != MAGIC) {
+            throw new IOException(name + " is damaged: wrong magic");
         }
         SsTable.Facts facts = new SsTable.Facts(
                 in.getLong(),
@@ -110,19 +103,9 @@ record SsTableMetadata(SsTable.Facts facts, KeyFilter filter) {
                 in.getInt(),
                 in.getLong(),
                 in.getInt(),
-                magic == MAGIC_WITHOUT_DEATHS ? TombstoneTimes.UNKNOWN : readDeaths(in),
-                magic > MAGIC_WITHOUT_CACHES ? readCaches(in) : SsTableCaches.NONE);
-        return new SsTableMetadata(
-                facts,
-                magic > MAGIC_WITH_GUAVA_FILTER ? BlockedBloomFilter.read(in) : readGuavaFilter(bytes, in.position()));
+                readDeaths(in),
+                readCaches(in));
+        return new SsTableMetadata(facts, BlockedBloomFilter.read(in));
     }
 
-    private static KeyFilter readGuavaFilter(byte[] bytes, int from) throws IOException {
-        BloomFilter<Key> filter = BloomFilter.readFrom(
-                new ByteArrayInputStream(bytes, from, bytes.length - from),
-                (Key key, PrimitiveSink into) -> into.putString(key.cache(), StandardCharsets.US_ASCII)
-                        .putByte((byte) 0)
-                        .putBytes(key.bytes()));
-        return (key, hash) -> filter.mightContain(key);
-    }
 }

@@ -72,7 +72,7 @@ final class SsTableSet {
                 }
                 damaged.add(number);
                 lose(disk, slotMetadata, number, "table " + number + " cannot be used: " + e.getMessage());
-                counters.sstableFaults.increment();
+                counters.recordDamagedTable();
             }
         }
         if (!damaged.isEmpty()) {
@@ -111,10 +111,10 @@ final class SsTableSet {
 
     /** Tables that may hold a cell of this key with a timestamp of at least this. Does not block. */
     List<SsTable> suspects(Key key, long leastTimestamp) {
-        return suspects(key, leastTimestamp, counters.bloomSkips::increment);
+        return suspects(key, leastTimestamp, counters::recordBloomSkip);
     }
 
-    /** Returns something that depends on what the filters say of these keys, so that the processor has it; see {@link RowCache#expect}. */
+    /** Returns something that depends on what the filters say of these keys, so that the processor has it. */
     int touchFilters(List<Key> keys) {
         long[] hashes = keys.stream().mapToLong(KeyHash::of).toArray();
         int touched = 0;
@@ -299,8 +299,8 @@ final class SsTableSet {
     }
 
     private void count() {
-        counters.tables.set(tables.size());
-        counters.tableBytes.set(
+        counters.updateTables(
+                tables.size(),
                 tables.stream().mapToLong(table -> table.facts().fileBytes()).sum());
     }
 

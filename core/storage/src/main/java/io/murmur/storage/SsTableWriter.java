@@ -74,7 +74,7 @@ final class SsTableWriter {
         firstSlot = firstSlot < 0 ? entry.key().slot() : firstSlot;
         lastSlot = entry.key().slot();
         greatestTimestamp =
-                SsTable.greater(greatestTimestamp, entry.cell().version().timestamp());
+                Timestamps.max(greatestTimestamp, entry.cell().version().timestamp());
         largestCellBytes = Math.max(largestCellBytes, entry.cell().weightBytes());
         deaths.add(entry.key().slot(), entry.cell());
         caches.add(entry);

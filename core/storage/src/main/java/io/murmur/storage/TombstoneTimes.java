@@ -18,11 +18,6 @@ record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
     static final long NEVER = Cell.NEVER;
     static final int MAX_SAMPLED = 256;
 
-    static final TombstoneTimes NONE = new TombstoneTimes(0, NEVER, new short[0], new long[0]);
-
-    /** What is to be assumed of a table that does not tell: that there may be some. */
-    static final TombstoneTimes UNKNOWN = new TombstoneTimes(0, PurgeBoundaries.NONE, new short[0], new long[0]);
-
     /** A purge boundary greater than this is past the cell ({@link PurgeBoundaries#isPast}); {@link #NEVER} when none is. */
     static long momentOf(Cell cell) {
         return switch (cell) {

@@ -6,7 +6,6 @@ import io.murmur.kernel.Storage.StorageFault;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,54 +21,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class WholeCells {
 
-    /** So many look-ups and scans of tables may wait; then calls are refused that might need another. */
-    static final int MAX_LOOK_UPS = 4096;
-
     /** What so many writes need fits into the processor's first cache. */
     private static final int EXPECTED_TOGETHER = 32;
 
-    final Memtables memory;
-    final SsTableSet tables;
-    final BackgroundJobs jobs;
-    final StoreThreads threads;
-    final int index;
+    private final Memtables memory;
+    private final SsTableSet tables;
+    private final SsTableReads reads;
     private final long rowCacheBytes;
     private final PackedCells records;
     private final SlotMetadata slotMetadata;
-    private final DamageHandler lost;
     private final StoreCounters counters;
     private RowCache hot;
-
-    /** Look-ups and scans that wait for their tables. */
-    int lookUps;
 
     /** What was touched: else the compiler would see that it is not needed. */
     long touched;
 
-    /** Grows when a damaged table has been set aside: what was read of the tables before may be there no more. */
-    long losses;
-
     WholeCells(
-            int index,
-            StoreSettings settings,
-            StoreThreads threads,
+            long rowCacheBytes,
             PackedCells records,
             Memtables memory,
             SsTableSet tables,
-            BackgroundJobs jobs,
+            SsTableReads reads,
             SlotMetadata slotMetadata,
-            DamageHandler lost,
             StoreCounters counters) {
-        this.index = index;
-        this.threads = threads;
+        this.rowCacheBytes = rowCacheBytes;
         this.records = records;
         this.memory = memory;
         this.tables = tables;
-        this.jobs = jobs;
+        this.reads = reads;
         this.slotMetadata = slotMetadata;
-        this.lost = lost;
         this.counters = counters;
-        this.rowCacheBytes = settings.rowCacheBytes() / settings.shards();
         this.hot = new RowCache(rowCacheBytes, records);
     }
 
@@ -131,12 +112,12 @@ final class WholeCells {
             if (inMemory == null) {
                 then.accept(ReadOutcome.Found.NOTHING);
             } else {
-                counters.memtableHits.increment();
+                counters.recordMemtableHit();
                 bringBack(key, inMemory);
                 then.accept(new ReadOutcome.Found(inMemory));
             }
-        } else if (lookUps >= MAX_LOOK_UPS) {
-            then.accept(new ReadOutcome.Refused(StorageFault.OVERLOADED, lookUps + " table look-ups wait"));
+        } else if (reads.isFull(0)) {
+            then.accept(new ReadOutcome.Refused(StorageFault.OVERLOADED, reads.backlog()));
         } else {
             lookUp(key, inMemory, then);
         }
@@ -146,60 +127,29 @@ final class WholeCells {
         return known == null ? 0 : known.version().timestamp();
     }
 
-    /** Merges what the tables know with what memory knows, and keeps it as a cached cell. The answer comes on the shard's thread. */
+    /** Merges the key's cell in the SSTables with the one in memory, and caches the result. Calls back on the shard's thread. */
     void lookUp(Key key, @Nullable Cell inMemory, Consumer<ReadOutcome> then) {
-        if (!jobs.begin()) {
-            then.accept(new ReadOutcome.Refused(StorageFault.STOPPED, "the storage has been closed"));
-            return;
-        }
         long dropsBefore = memory.drops();
-        long lossesBefore = losses;
-        lookUps++;
-        counters.sstableReads.increment();
-        threads.reads().execute(() -> {
-            @Nullable Cell inTables = null;
-            @Nullable IOException broken = null;
-            try {
-                inTables = tables.get(key, leastTimestamp(inMemory));
-            } catch (IOException e) {
-                broken = e;
-                report(e);
-            } finally {
-                jobs.end();
-            }
-            @Nullable Cell found = inTables;
-            @Nullable IOException failure = broken;
-            threads.toShard(index, () -> {
-                lookUps--;
-                if (failure != null) {
-                    then.accept(new ReadOutcome.Refused(DamagedTableException.faultOf(failure), tableFault(failure)));
-                    return;
-                }
-                // What was written meanwhile is in memory, unless it has been flushed meanwhile too.
-                Cell merged = Cell.merge(Cell.merge(found, inMemory), Cell.merge(memory.get(key), hot(key)));
-                if (losses != lossesBefore) {
-                    lookUp(key, memory.get(key), then);
-                } else if (memory.drops() != dropsBefore) {
-                    lookUp(key, merged, then);
-                } else if (merged == null) {
-                    then.accept(ReadOutcome.Found.NOTHING);
-                } else {
-                    bringBack(key, merged);
-                    then.accept(new ReadOutcome.Found(merged));
-                }
-            });
-        });
-    }
-
-    /** On a background thread. */
-    void report(IOException broken) {
-        if (broken instanceof DamagedTableException damaged) {
-            lost.found(damaged.number(), "a table could not be read: " + damaged.getMessage());
-        }
-    }
-
-    static String tableFault(IOException failure) {
-        return "a table could not be read: " + failure.getMessage();
+        long lostBefore = reads.lostTables();
+        counters.recordSsTableRead();
+        reads.submit(
+                live -> new ReadOutcome.Found(live.get(key, leastTimestamp(inMemory))),
+                inTables -> {
+                    // A write made during the read is in memory, unless it has already been flushed.
+                    Cell merged =
+                            Cell.merge(Cell.merge(inTables.cell(), inMemory), Cell.merge(memory.get(key), hot(key)));
+                    if (reads.lostTables() != lostBefore) {
+                        lookUp(key, memory.get(key), then);
+                    } else if (memory.drops() != dropsBefore) {
+                        lookUp(key, merged, then);
+                    } else if (merged == null) {
+                        then.accept(ReadOutcome.Found.NOTHING);
+                    } else {
+                        bringBack(key, merged);
+                        then.accept(new ReadOutcome.Found(merged));
+                    }
+                },
+                (fault, detail) -> then.accept(new ReadOutcome.Refused(fault, detail)));
     }
 
     /** Returns whether no table may know a cell of this timestamp or a greater one. */

@@ -182,15 +182,15 @@ class ClearTest {
             bench.write(Key.of("cache", "key" + i), live(10));
         }
         bench.threads.runUntilIdle();
-        long before = bench.store.counters().tableBytes.get();
+        long before = bench.store.counters().tableBytes();
 
         clear(20);
         bench.write(ClearMark.key("cache", HALF, Slots.COUNT - 1), ClearMark.cell(version(20)));
         bench.purge();
 
         // The smallest table takes a mebibyte.
-        assertThat(bench.store.counters().tableBytes.get()).isLessThan(before / 2);
-        assertThat(bench.store.counters().purged.sum()).isGreaterThan(300);
+        assertThat(bench.store.counters().tableBytes()).isLessThan(before / 2);
+        assertThat(bench.store.counters().purged()).isGreaterThan(300);
         assertThat(bench.scanAll()).hasSize(2);
     }
 

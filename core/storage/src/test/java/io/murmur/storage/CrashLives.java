@@ -112,7 +112,7 @@ final class CrashLives {
     /** The machine or only the process ends. */
     private void end() {
         if (store != null) {
-            merged += store.counters().compactions.intValue();
+            merged += (int) store.counters().compactions();
         }
         store = null;
         if (random.nextInt(3) == 0) {

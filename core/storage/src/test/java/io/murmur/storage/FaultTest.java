@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Full disks, failed syncs, flipped bits and missing files: the store refuses or stops with a named fault (invariant 8). */
 class FaultTest {
@@ -55,7 +57,7 @@ class FaultTest {
     void anIntervalJoinIsAnsweredBeforeTheSyncAndDurableAfterTheInterval() throws IOException {
         List<WriteOutcome> answer = bench.begin(key(1), live(10, 20), Durability.INTERVAL);
         bench.threads.runUntil(() -> !answer.isEmpty());
-        long syncsAtAnswer = bench.store.counters().logSyncs.count();
+        long syncsAtAnswer = bench.store.counters().logSyncs().count();
 
         bench.threads.runUntilIdle();
         bench.threads.pass(Duration.ofMillis(100));
@@ -117,7 +119,7 @@ class FaultTest {
         bench.threads.runUntilIdle();
 
         assertThat(bench.write(key(1), live(60_000, 100))).isInstanceOf(WriteOutcome.Held.class);
-        assertThat(bench.store.counters().flushes.sum()).isPositive();
+        assertThat(bench.store.counters().flushes()).isPositive();
     }
 
     // ---- failed sync
@@ -236,7 +238,7 @@ class FaultTest {
         }
 
         assertThat(bench.store.damage()).hasSize(1);
-        assertThat(bench.store.counters().tablesScrubbed.sum()).isEqualTo(tables.size() - 1);
+        assertThat(bench.store.counters().tablesScrubbed()).isEqualTo(tables.size() - 1);
         assertThat(IntStream.range(0, 100).mapToObj(number -> bench.read(key(number))))
                 .as("the keys in that table's range of slots")
                 .anySatisfy(outcome -> assertThat(faultOf(outcome)).isEqualTo(StorageFault.DAMAGED));
@@ -253,24 +255,21 @@ class FaultTest {
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("manifest is missing");
     }
 
-    /** The build before would take the tables of this one for damaged, and go on without them. */
-    @Test
-    void aStoreOfTheVersionBeforeIsOpenedAndMarkedAsOneOfThisVersion() throws IOException {
-        bench.write(key(1), live(10, 20));
-        bench.disk.flipBit("manifest/manifest", 7, 0);
-        assertThat(LogReplay.readAll(bench.disk, "manifest/manifest")[7]).isEqualTo((byte) '2');
+    /** Flipping one of these bits turns version 3 into 2 or 7. */
+    @ParameterizedTest
+    @CsvSource({"0, 2", "2, 7"})
+    void rejectsDataFolderOfAnotherFormatVersion(int bit, int version) throws IOException {
+        bench.fill(100, 100);
+        List<String> tables = bench.files("tables", "");
+        bench.disk.flipBit("manifest/manifest", 7, bit);
 
-        bench.powerCut();
-
-        assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(10, 20)));
-        assertThat(LogReplay.readAll(bench.disk, "manifest/manifest")[7]).isEqualTo((byte) '3');
-    }
-
-    @Test
-    void aStoreOfALaterVersionIsRefused() throws IOException {
-        bench.disk.flipBit("manifest/manifest", 7, 2);
-
-        assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("a later version");
+        assertThatThrownBy(bench::start)
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll(
+                        "manifest/manifest has format version " + version,
+                        "reads only version 3",
+                        "use the build that wrote it");
+        assertThat(bench.files("tables", "")).isNotEmpty().isEqualTo(tables);
     }
 
     @Test
@@ -317,7 +316,7 @@ class FaultTest {
         }
 
         assertThat(bench.files("log", ".log")).hasSizeLessThan(12);
-        assertThat(bench.store.counters().compactions.sum()).isPositive();
+        assertThat(bench.store.counters().compactions()).isPositive();
         assertThat(bench.files("tables", ".mapdb")).hasSizeLessThan(8);
     }
 }

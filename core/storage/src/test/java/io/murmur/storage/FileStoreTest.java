@@ -96,8 +96,8 @@ class FileStoreTest {
                 assertThat(outcome).isEqualTo(new ReadOutcome.Found(cells.cell(number)));
             }
 
-            assertThat(bench.store().counters().sstableReads.sum()).isGreaterThan(1_000);
-            assertThat(bench.store().counters().memtableBytes.get()).isLessThan(2 << 20);
+            assertThat(bench.store().counters().sstableReads()).isGreaterThan(1_000);
+            assertThat(bench.store().counters().memtableBytes()).isLessThan(2 << 20);
         }
     }
 
@@ -118,7 +118,7 @@ class FileStoreTest {
                 ReadOutcome outcome = bench.answerOf((storage, then) -> storage.read(key, then));
                 assertThat(outcome).isEqualTo(new ReadOutcome.Found(live(1 + i, i % 3 == 0 ? 100 : 8 << 20)));
             }
-            assertThat(bench.store().counters().tables.get()).isPositive();
+            assertThat(bench.store().counters().tables()).isPositive();
         }
     }
 

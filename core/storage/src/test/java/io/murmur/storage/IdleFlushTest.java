@@ -16,17 +16,17 @@ class IdleFlushTest {
         SeededStore bench = new SeededStore(StoreSettings.of(1, slot -> 0));
         write(bench, "small", 100);
         pass(bench, 5);
-        assertThat(bench.store.counters().flushes.sum()).isZero();
+        assertThat(bench.store.counters().flushes()).isZero();
 
         write(bench, "large", (int) IdleFlush.MIN_BYTES);
         for (int i = 0; i < 5; i++) {
             pass(bench, 1);
             write(bench, "more-" + i, 100);
         }
-        assertThat(bench.store.counters().flushes.sum()).isZero();
+        assertThat(bench.store.counters().flushes()).isZero();
 
         pass(bench, 5);
-        assertThat(bench.store.counters().memtableBytes.get()).isZero();
+        assertThat(bench.store.counters().memtableBytes()).isZero();
     }
 
     private static void write(SeededStore bench, String key, int bytes) {

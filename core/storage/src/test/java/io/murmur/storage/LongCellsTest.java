@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.CellCodec;
 import io.murmur.kernel.wire.WireWriter;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -46,12 +45,7 @@ class LongCellsTest {
     }
 
     @Test
-    void aRowOfAnEarlierVersionIsRead() {
-        WireWriter whole = new WireWriter();
-        Cell cell = new Cell.Live(VERSION, Cell.NEVER, new byte[1 << 20]);
-        CellCodec.writeCell(whole, cell);
-
-        assertThat(LongCells.read(whole.toByteArray(), db.getStore())).isEqualTo(cell);
+    void readsTombstone() {
         assertThat(LongCells.read(row(new Cell.Tombstone(VERSION)), db.getStore()))
                 .isEqualTo(new Cell.Tombstone(VERSION));
     }

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -147,11 +146,11 @@ class ObserverTest {
         assertThat(mirror.cells).hasSizeGreaterThan(100);
         assertThat(raised).isGreaterThan(5);
         assertThat(mirror.ranges).isGreaterThan(5);
-        assertThat(bench.store.counters().purged.sum()).isPositive();
+        assertThat(bench.store.counters().purged()).isPositive();
         assertThat(mirror.changes).isGreaterThan(500);
         assertThat(mirror.overwrites).isGreaterThan(50);
-        assertThat(bench.store.counters().flushes.sum()).isGreaterThan(10);
-        assertThat(bench.store.counters().compactions.sum()).isPositive();
+        assertThat(bench.store.counters().flushes()).isGreaterThan(10);
+        assertThat(bench.store.counters().compactions()).isPositive();
     }
 
     /** The later, the greater on the whole; some come late. */
@@ -180,8 +179,7 @@ class ObserverTest {
         bench.write(key(2), live(50, 5_000));
         bench.threads.runUntilIdle();
         assertThat(bench.files("tables", ".mapdb")).hasSize(2);
-        LongAdder skips = bench.store.counters().bloomSkips;
-        skips.reset();
+        long skipsBefore = bench.store.counters().bloomSkips();
 
         // Not newer than the tables: whether they know more is asked for the observer and for the answer.
         bench.write(key(3), live(5, 10));
@@ -189,6 +187,6 @@ class ObserverTest {
 
         // Too large to be hot.
         bench.read(key(1));
-        assertThat(skips.sum()).isEqualTo(1);
+        assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(1);
     }
 }

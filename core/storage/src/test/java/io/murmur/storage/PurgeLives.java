@@ -84,7 +84,7 @@ final class PurgeLives {
         for (int life = 0; life < LIVES; life++) {
             open();
             spend(200 + random.nextInt(600));
-            purged += opened().counters().purged.intValue();
+            purged += (int) opened().counters().purged();
             end();
         }
         open();

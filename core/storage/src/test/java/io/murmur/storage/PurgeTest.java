@@ -346,7 +346,7 @@ class PurgeTest {
         bench.purge();
         bench.purge();
 
-        assertThat(bench.store.counters().purged.sum()).isGreaterThan(MANY / 2);
+        assertThat(bench.store.counters().purged()).isGreaterThan(MANY / 2);
         for (int life = 0; life < 2; life++) {
             assertThat(bench.scanAll()).hasSize(MANY / 3);
             for (int i = 0; i < MANY; i++) {
@@ -377,7 +377,7 @@ class PurgeTest {
             for (int step = 0; step < steps; step++) {
                 bench.threads.step();
             }
-            purged += bench.store.counters().purged.sum();
+            purged += bench.store.counters().purged();
             bench.powerCut();
 
             for (int i = 0; i < 12; i++) {
@@ -411,7 +411,7 @@ class PurgeTest {
         bench.raise(20);
         bench.purge();
 
-        assertThat(bench.store.counters().purged.sum()).isEqualTo(MANY);
+        assertThat(bench.store.counters().purged()).isEqualTo(MANY);
         assertThat(bench.files("tables", ".mapdb")).isEmpty();
         assertThat(bench.scanAll()).isEmpty();
     }
@@ -433,19 +433,19 @@ class PurgeTest {
             bench.cramped.fill("tables/");
             pass(Duration.ofSeconds(10));
             bench.cramped.fill(null);
-            long flushes = bench.store.counters().flushes.sum();
-            long purged = bench.store.counters().purged.sum();
+            long flushes = bench.store.counters().flushes();
+            long purged = bench.store.counters().purged();
             pass(Duration.ofSeconds(10));
             // The round's flush was done, and the rest was not.
-            failed += flushes == bench.store.counters().flushes.sum() && purged == 0 ? 1 : 0;
+            failed += flushes == bench.store.counters().flushes() && purged == 0 ? 1 : 0;
 
-            flushes = bench.store.counters().flushes.sum();
-            for (int i = 0; flushes == bench.store.counters().flushes.sum(); i++) {
+            flushes = bench.store.counters().flushes();
+            for (int i = 0; flushes == bench.store.counters().flushes(); i++) {
                 bench.write(key(1000 + i), live(30));
                 bench.threads.runUntilIdle();
             }
 
-            assertThat(bench.store.counters().purged.sum())
+            assertThat(bench.store.counters().purged())
                     .as("%d steps", steps)
                     .isEqualTo(15);
         }
@@ -480,11 +480,11 @@ class PurgeTest {
             obstacle.accept(bench.cramped, true);
             bench.purge();
             pass(Duration.ofSeconds(10));
-            assertThat(bench.store.counters().purged.sum()).isZero();
+            assertThat(bench.store.counters().purged()).isZero();
 
             obstacle.accept(bench.cramped, false);
             pass(Duration.ofSeconds(10));
-            assertThat(bench.store.counters().purged.sum()).isEqualTo(MANY);
+            assertThat(bench.store.counters().purged()).isEqualTo(MANY);
             assertThat(bench.files("tables", ".mapdb")).isEmpty();
         }
     }

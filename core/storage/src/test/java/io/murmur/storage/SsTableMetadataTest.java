@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.KeyHash;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,25 +18,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The file beside a table, and its Bloom filter. */
 class SsTableMetadataTest {
 
-    private static final String WITH_GUAVA_FILTER =
+    private static final String VERSION_3 =
             "TXVybUZhYzNYM5PUAAAAAAAAABQAAAAAAAA//wAAAAAAAAAHAAAAZAAAAAAAEAAAAAAAKgAAAAAAAAAA"
                     + "f/////////8AAAAAAAAACAAAAAAAAAAAAQcAAAADz0Z1V/xihA76M9NOExHGsWQb1Z+NvsaN";
-    private static final String WITH_BLOCKED_FILTER =
+    private static final String VERSION_4 =
             "TXVybUZhYzSVJsC2AAAAAAAAABQAAAAAAAA//wAAAAAAAAAHAAAAZAAAAAAAEAAAAAAAKgAAAAAAAAAA"
                     + "f/////////8AAAAAAAAACAAAAAAAAAAA5lElU6tiyuQcPQ7D9aTEYlPYDhA7gCw//g+BHMLc8oA=";
 
-    /** Files of 20 keys, as nodes and backups have them. A filter that were read in another way would hide their keys. */
-    @ParameterizedTest
-    @ValueSource(strings = {WITH_GUAVA_FILTER, WITH_BLOCKED_FILTER})
-    void aFileOfAnEarlierBuildHasItsKeys(String file, @TempDir Path folder) throws IOException {
+    /** The file has 20 keys. A change to the hash or the filter layout would hide them. */
+    @Test
+    void readsStoredFileOfCurrentFormat(@TempDir Path folder) throws IOException {
         try (FileDisk disk = FileDisk.open(folder)) {
-            Files.write(folder.resolve("facts"), Base64.getDecoder().decode(file));
+            Files.write(folder.resolve("facts"), Base64.getDecoder().decode(VERSION_4));
 
             SsTableMetadata read = SsTableMetadata.read(disk, "facts");
 
             assertThat(read.facts().entries()).isEqualTo(20);
             assertThat(mayHold(read.filter(), "default", 0, 20)).isEqualTo(20);
             assertThat(mayHold(read.filter(), "default", 20, 1020)).isLessThan(50);
+        }
+    }
+
+    @Test
+    void rejectsFileOfAnotherFormatVersion(@TempDir Path folder) throws IOException {
+        try (FileDisk disk = FileDisk.open(folder)) {
+            Files.write(folder.resolve("facts"), Base64.getDecoder().decode(VERSION_3));
+
+            assertThatThrownBy(() -> SsTableMetadata.read(disk, "facts"))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll("facts has format version 3", "use the build that wrote it");
         }
     }
 
@@ -53,10 +65,10 @@ class SsTableMetadataTest {
         return Key.of(cache, "key-" + number);
     }
 
-    private static long mayHold(KeyFilter filter, String cache, int from, int to) {
+    private static long mayHold(BlockedBloomFilter filter, String cache, int from, int to) {
         return IntStream.range(from, to)
                 .mapToObj(number -> key(cache, number))
-                .filter(key -> filter.mayHold(key, KeyHash.of(key)))
+                .filter(key -> filter.mayHold(KeyHash.of(key)))
                 .count();
     }
 }

@@ -445,7 +445,7 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     @Override
     public long storedBytes() {
         StoreCounters stored = node.store().counters();
-        return stored.tableBytes.get() + stored.memtableBytes.get();
+        return stored.tableBytes() + stored.memtableBytes();
     }
 
     @Override
@@ -472,11 +472,11 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     @Override
     public long memoryHits() {
         StoreCounters stored = node.store().counters();
-        return stored.rowCacheHits.sum() + stored.memtableHits.sum();
+        return stored.rowCacheHits() + stored.memtableHits();
     }
 
     @Override
     public long memoryMisses() {
-        return node.store().counters().sstableReads.sum();
+        return node.store().counters().sstableReads();
     }
 }

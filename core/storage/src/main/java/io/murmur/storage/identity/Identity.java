@@ -2,6 +2,7 @@ package io.murmur.storage.identity;
 
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.storage.DiskFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,7 @@ public final class Identity {
     /** Returns the id stored in the data folder, creating and storing one if there is none. Performs blocking I/O. */
     public static NodeId loadOrMake(Disk disk) throws IOException {
         if (disk.list("identity").contains(FILE)) {
-            String text = new String(read(disk, FILE), StandardCharsets.US_ASCII).strip();
+            String text = new String(DiskFiles.readAll(disk, FILE), StandardCharsets.US_ASCII).strip();
             try {
                 return NodeId.parse(text);
             } catch (IllegalArgumentException e) {
@@ -35,7 +36,7 @@ public final class Identity {
         if (!disk.list("identity").contains(GENERATION)) {
             return 0;
         }
-        String text = new String(read(disk, GENERATION), StandardCharsets.US_ASCII).strip();
+        String text = new String(DiskFiles.readAll(disk, GENERATION), StandardCharsets.US_ASCII).strip();
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
@@ -59,11 +60,4 @@ public final class Identity {
         disk.syncFolder(name.substring(0, name.indexOf('/')));
     }
 
-    static byte[] read(Disk disk, String name) throws IOException {
-        try (Disk.Source source = disk.open(name)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
-            source.read(0, bytes);
-            return bytes.array();
-        }
-    }
 }

@@ -3,6 +3,7 @@ package io.murmur.storage.identity;
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.message.IdentityClaim;
 import io.murmur.kernel.ring.ClusterId;
+import io.murmur.storage.DiskFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ public final class Lives {
         List<Long> former = new ArrayList<>();
         long closed = 0;
         if (disk.list("identity").contains(FILE)) {
-            String text = new String(Identity.read(disk, FILE), StandardCharsets.US_ASCII);
+            String text = new String(DiskFiles.readAll(disk, FILE), StandardCharsets.US_ASCII);
             for (String line : text.lines().toList()) {
                 boolean isClosed = line.endsWith(CLOSED);
                 try {

@@ -452,27 +452,27 @@ final class Metrics {
     }
 
     private static void store(PrometheusText page, StoreCounters store) {
-        page.counter("murmur_store_writes_total", "Writes to this store.", store.writes.sum());
-        page.counter("murmur_store_refused_writes_total", "Writes refused by this store.", store.refusedWrites.sum());
-        page.counter("murmur_log_groups_total", "Writes to the commit log.", store.logGroups.sum());
-        page.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes.sum());
+        page.counter("murmur_store_writes_total", "Writes to this store.", store.writes());
+        page.counter("murmur_store_refused_writes_total", "Writes refused by this store.", store.refusedWrites());
+        page.counter("murmur_log_groups_total", "Writes to the commit log.", store.logGroups());
+        page.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes());
         page.metric("murmur_log_sync_duration_seconds", "histogram", "How long fsyncs of the commit log took.")
-                .histogram(Map.of(), Durations.boundsMicros(), store.logSyncs.buckets(), store.logSyncs.sumNanos());
-        page.gauge("murmur_log_segments", "Segments of the commit log.", store.logSegments.get());
-        page.counter("murmur_row_cache_hits_total", "Reads answered by the row cache.", store.rowCacheHits.sum());
-        page.counter("murmur_memtable_hits_total", "Reads answered by memtables.", store.memtableHits.sum());
-        page.counter("murmur_sstable_reads_total", "Reads that went to tables.", store.sstableReads.sum());
-        page.counter("murmur_bloom_skips_total", "Tables skipped by their Bloom filter.", store.bloomSkips.sum());
-        page.counter("murmur_flushes_total", "Memtables written as tables.", store.flushes.sum());
-        page.counter("murmur_compactions_total", "Merges of tables.", store.compactions.sum());
+                .histogram(Map.of(), Durations.boundsMicros(), store.logSyncs().buckets(), store.logSyncs().sumNanos());
+        page.gauge("murmur_log_segments", "Segments of the commit log.", store.logSegments());
+        page.counter("murmur_row_cache_hits_total", "Reads answered by the row cache.", store.rowCacheHits());
+        page.counter("murmur_memtable_hits_total", "Reads answered by memtables.", store.memtableHits());
+        page.counter("murmur_sstable_reads_total", "Reads that went to tables.", store.sstableReads());
+        page.counter("murmur_bloom_skips_total", "Tables skipped by their Bloom filter.", store.bloomSkips());
+        page.counter("murmur_flushes_total", "Memtables written as tables.", store.flushes());
+        page.counter("murmur_compactions_total", "Merges of tables.", store.compactions());
         page.counter(
                 "murmur_store_purged_cells_total",
                 "Deleted and expired cells that merges have dropped for good.",
-                store.purged.sum());
+                store.purged());
         page.counter(
-                "murmur_sstable_faults_total", "Damaged tables and failed reads of them.", store.sstableFaults.sum());
-        page.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes.get());
-        page.gauge("murmur_sstables", "Tables.", store.tables.get());
-        page.gauge("murmur_sstable_bytes", "Bytes in tables.", store.tableBytes.get());
+                "murmur_sstable_faults_total", "Damaged tables and failed reads of them.", store.sstableFaults());
+        page.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes());
+        page.gauge("murmur_sstables", "Tables.", store.tables());
+        page.gauge("murmur_sstable_bytes", "Bytes in tables.", store.tableBytes());
     }
 }
