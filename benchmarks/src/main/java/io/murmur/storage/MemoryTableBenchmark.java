@@ -3,6 +3,8 @@ package io.murmur.storage;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.storage.SampleCells.Sample;
+import io.murmur.storage.cell.PackedCells;
+import io.murmur.storage.memtable.Memtable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;

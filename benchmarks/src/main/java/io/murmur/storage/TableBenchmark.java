@@ -2,6 +2,11 @@ package io.murmur.storage;
 
 import io.murmur.kernel.Storage.Entry;
 import io.murmur.kernel.data.Cell;
+import io.murmur.storage.file.FileDisk;
+import io.murmur.storage.sstable.MergingIterator;
+import io.murmur.storage.sstable.SsTable;
+import io.murmur.storage.sstable.SsTableKey;
+import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

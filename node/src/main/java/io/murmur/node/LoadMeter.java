@@ -6,7 +6,7 @@ import io.murmur.handoff.HintShard;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.message.EndpointLoad;
 import io.murmur.storage.ReplicaStore;
-import io.murmur.storage.StoreCounters;
+import io.murmur.storage.runtime.StoreCounters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

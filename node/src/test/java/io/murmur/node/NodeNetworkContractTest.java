@@ -16,7 +16,7 @@ import io.murmur.kernel.wire.WireWriter;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.ByteBudget;
 import io.murmur.simulation.contract.NetworkContract;
-import io.murmur.storage.FileDisk;
+import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.Identity;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;

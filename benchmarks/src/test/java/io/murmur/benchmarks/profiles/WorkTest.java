@@ -18,7 +18,7 @@ class WorkTest {
     @Test
     void whatTheJdkDoesCountsForWhoeverAskedIt() {
         Method map = method("java.util.HashMap", "getNode");
-        Method table = method("io.murmur.storage.Memtable", "get");
+        Method table = method("io.murmur.storage.memtable.Memtable", "get");
         Method coordinator = method("io.murmur.quorum.Coordinator", "read");
 
         assertThat(Work.of(List.of(map, table, coordinator, LOOP))).isEqualTo(Work.STORAGE);
@@ -28,7 +28,7 @@ class WorkTest {
 
     @Test
     void aSystemCallCountsForItself() {
-        Method table = method("io.murmur.storage.CommitLog", "append");
+        Method table = method("io.murmur.storage.log.CommitLog", "append");
 
         assertThat(Work.of(List.of(new Method("sun.nio.ch.UnixFileDispatcherImpl", "force0", true), table)))
                 .isEqualTo(Work.FILES);

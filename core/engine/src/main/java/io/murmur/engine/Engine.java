@@ -37,7 +37,7 @@ import io.murmur.quorum.KeysCall;
 import io.murmur.quorum.KeysOutcome;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.storage.ReplicaStore;
-import io.murmur.storage.StoreThreads;
+import io.murmur.storage.runtime.StoreThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

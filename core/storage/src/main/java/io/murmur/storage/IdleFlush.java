@@ -1,5 +1,7 @@
 package io.murmur.storage;
 
+import io.murmur.storage.runtime.StoreCounters;
+import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

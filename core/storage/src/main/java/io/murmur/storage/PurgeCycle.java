@@ -1,6 +1,11 @@
 package io.murmur.storage;
 
 import io.murmur.kernel.Timers;
+import io.murmur.storage.compaction.Purge;
+import io.murmur.storage.log.CommitLog;
+import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreThreads;
+import io.murmur.storage.sstable.SsTableSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

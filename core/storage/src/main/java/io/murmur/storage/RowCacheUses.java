@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Key;
+import io.murmur.storage.compaction.Clears;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -3,6 +3,10 @@ package io.murmur.storage;
 import io.murmur.kernel.PurgeBoundaries;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.ring.Slots;
+import io.murmur.storage.compaction.Purge;
+import io.murmur.storage.runtime.StoreThreads;
+import io.murmur.storage.slot.SlotMetadata;
+import io.murmur.storage.slot.SlotMetadataWriter;
 import java.util.function.IntPredicate;
 
 /**

@@ -6,6 +6,7 @@ import io.murmur.kernel.Storage.ReadOutcome;
 import io.murmur.kernel.Storage.WriteOutcome;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
+import io.murmur.storage.compaction.Clears;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -18,6 +18,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.simulation.SimulatedCrash;
+import io.murmur.storage.log.LogFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

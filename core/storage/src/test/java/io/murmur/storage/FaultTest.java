@@ -9,6 +9,7 @@ import io.murmur.kernel.Durability;
 import io.murmur.kernel.Storage.ReadOutcome;
 import io.murmur.kernel.Storage.StorageFault;
 import io.murmur.kernel.Storage.WriteOutcome;
+import io.murmur.storage.log.LogFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

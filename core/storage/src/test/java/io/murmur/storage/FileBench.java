@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import io.murmur.kernel.Storage;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

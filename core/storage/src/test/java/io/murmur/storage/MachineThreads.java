@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Timers;
+import io.murmur.storage.runtime.StoreThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

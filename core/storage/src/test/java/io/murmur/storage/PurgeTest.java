@@ -16,6 +16,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Slots;
+import io.murmur.storage.slot.SlotMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

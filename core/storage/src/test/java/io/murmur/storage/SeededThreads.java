@@ -3,6 +3,7 @@ package io.murmur.storage;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Loop;
 import io.murmur.kernel.Timers;
+import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,7 +1,7 @@
 package io.murmur.node.backup;
 
 import com.google.common.collect.Lists;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

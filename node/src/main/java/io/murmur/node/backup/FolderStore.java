@@ -1,6 +1,6 @@
 package io.murmur.node.backup;
 
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.murmur.node.backup;
 
 import io.murmur.storage.ReplicaStore;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

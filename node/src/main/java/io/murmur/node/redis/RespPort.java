@@ -53,7 +53,7 @@ import io.murmur.node.redis.server.WaitCommand;
 import io.murmur.node.redis.transaction.TransactionCommands;
 import io.murmur.node.redis.watch.CommandWatch;
 import io.murmur.quorum.CacheUse;
-import io.murmur.storage.StoreCounters;
+import io.murmur.storage.runtime.StoreCounters;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.file.Path;

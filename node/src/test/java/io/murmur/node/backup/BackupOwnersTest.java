@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.ring.Slots;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.murmur.storage.identity;
 
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.storage.DiskFiles;
+import io.murmur.storage.file.DiskFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

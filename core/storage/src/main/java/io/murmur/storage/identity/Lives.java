@@ -3,7 +3,7 @@ package io.murmur.storage.identity;
 import io.murmur.kernel.Disk;
 import io.murmur.kernel.message.IdentityClaim;
 import io.murmur.kernel.ring.ClusterId;
-import io.murmur.storage.DiskFiles;
+import io.murmur.storage.file.DiskFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.BackupOwners;
 import io.murmur.node.cli.admin.ClusterSnapshots.Snapshot;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

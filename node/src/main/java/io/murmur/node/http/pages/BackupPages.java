@@ -12,7 +12,7 @@ import io.murmur.node.http.PageRequest;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.time.Duration;

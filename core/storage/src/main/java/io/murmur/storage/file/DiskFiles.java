@@ -1,0 +1,37 @@
+package io.murmur.storage.file;
+
+import io.murmur.kernel.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Helpers for reading the store's files. */
+final class DiskFiles {
+
+    private DiskFiles() {}
+
+    /** Reads a whole file. Performs blocking I/O. */
+    static byte[] readAll(Disk disk, String name) throws IOException {
+        try (Disk.Source source = disk.open(name)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
+            source.read(0, bytes);
+            return bytes.array();
+        }
+    }
+
+    /**
+     * Rejects a file that is of the expected kind but has another format version. The first seven bytes of a magic name
+     * the kind of file, and the last byte is the version as an ASCII digit.
+     *
+     * @throws IOException if the two magics differ in their last byte only
+     */
+    static void checkVersion(String name, long magic, long expectedMagic) throws IOException {
+        if (magic != expectedMagic && magic >>> Byte.SIZE == expectedMagic >>> Byte.SIZE) {
+            throw new IOException(name + " has format version " + version(magic) + ", but this build reads only version "
+                    + version(expectedMagic) + "; use the build that wrote it, or start with an empty data folder");
+        }
+    }
+
+    private static long version(long magic) {
+        return (magic & 0xFF) - '0';
+    }
+}

@@ -1,0 +1,94 @@
+package io.murmur.storage.sstable;
+
+import io.murmur.kernel.Disk;
+import io.murmur.kernel.Fatal;
+import io.murmur.storage.file.CheckedFile;
+import io.murmur.storage.file.DiskFiles;
+import io.murmur.storage.log.CommitLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The {@link CheckedFile file} that lists the live SSTables: {@code count 4 | table numbers 8 each}.
+ *
+ * <p>It is written at the first start, so that a lost manifest is not mistaken for an empty store. The last byte of its
+ * magic is the format version of all the store's files. A data folder of any other version is rejected, because its
+ * files would otherwise be treated as damaged.
+ */
+final class Manifest {
+
+    private static final String NAME = "manifest/manifest";
+    private static final long MAGIC = 0x4D75_726D_4D61_6E33L;
+    private static final String REMEDY = ", so it is not known which tables count; restore " + NAME
+            + " from a copy, or start this node with an empty data folder";
+
+    private final Disk disk;
+    private final CheckedFile file;
+
+    Manifest(Disk disk, Fatal fatal) {
+        this.disk = disk;
+        this.file = new CheckedFile(disk, fatal, NAME, "the manifest");
+    }
+
+    /**
+     * Checks the format version of the data folder. Must be called before any other file of the store is read.
+     *
+     * @return whether there is a manifest, which is false before the first start
+     * @throws IOException if the manifest is damaged or has another format version
+     */
+    boolean checkVersion() throws IOException {
+        if (!file.exists()) {
+            return false;
+        }
+        read();
+        return true;
+    }
+
+    /** Returns the numbers of the live tables. At the first start, writes an empty manifest. */
+    List<Long> readOrBegin() throws IOException {
+        if (file.exists()) {
+            return numbers(read());
+        }
+        if (!disk.list(SsTable.FOLDER).isEmpty() || !disk.list(CommitLog.FOLDER).isEmpty()) {
+            throw new IOException("the manifest is missing" + REMEDY);
+        }
+        prepare(List.of());
+        commit();
+        return List.of();
+    }
+
+    private CheckedFile.Content read() throws IOException {
+        CheckedFile.Content content = file.read(REMEDY);
+        DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
+        if (content.magic() != MAGIC) {
+            throw file.damaged(REMEDY);
+        }
+        return content;
+    }
+
+    private List<Long> numbers(CheckedFile.Content content) throws IOException {
+        ByteBuffer in = content.body();
+        if (in.remaining() < 4 || in.remaining() != 4 + 8L * in.getInt()) {
+            throw file.damaged(REMEDY);
+        }
+        List<Long> numbers = new ArrayList<>();
+        while (in.hasRemaining()) {
+            numbers.add(in.getLong());
+        }
+        return numbers;
+    }
+
+    /** Writes the next manifest beside the current one. When it throws, nothing has changed. */
+    void prepare(List<Long> numbers) throws IOException {
+        ByteBuffer body = ByteBuffer.allocate(4 + 8 * numbers.size()).putInt(numbers.size());
+        numbers.forEach(body::putLong);
+        file.prepare(MAGIC, body.array());
+    }
+
+    /** Puts the prepared one in the place of the current one, durably. When that fails, nobody knows which one counts: the node stops. */
+    void commit() throws IOException {
+        file.commit();
+    }
+}

@@ -1,0 +1,103 @@
+package io.murmur.storage.sstable;
+
+import io.murmur.kernel.Storage.StorageFault;
+import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreThreads;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Runs one shard's blocking SSTable reads on the read threads, and delivers their results on the shard's thread. Counts
+ * the reads in flight for backpressure, and reports damaged tables. Confined to the shard's thread.
+ */
+final class SsTableReads {
+
+    private static final int MAX_IN_FLIGHT = 4096;
+
+    private final int shard;
+    private final SsTableSet tables;
+    private final StoreThreads threads;
+    private final BackgroundJobs jobs;
+    private final DamageHandler damage;
+    private int inFlight;
+    private long lostTables;
+
+    /** A blocking read of the live tables. */
+    @FunctionalInterface
+    interface Read<T> {
+        T from(SsTableSet tables) throws IOException;
+    }
+
+    SsTableReads(int shard, SsTableSet tables, StoreThreads threads, BackgroundJobs jobs, DamageHandler damage) {
+        this.shard = shard;
+        this.tables = tables;
+        this.threads = threads;
+        this.jobs = jobs;
+        this.damage = damage;
+    }
+
+    /**
+     * Returns whether requests that may need another read must be rejected.
+     *
+     * @param expected reads that are not in flight yet but must be counted
+     */
+    boolean isFull(int expected) {
+        return inFlight + expected >= MAX_IN_FLIGHT;
+    }
+
+    /** Describes the backlog, for the error message of a rejected request. */
+    String backlog() {
+        return inFlight + " table look-ups wait";
+    }
+
+    /** Records that a damaged table has been removed. */
+    void tableLost() {
+        lostTables++;
+    }
+
+    /** Returns the number of tables lost so far. A read that overlaps a change of this number must be repeated. */
+    long lostTables() {
+        return lostTables;
+    }
+
+    /** Starts a read, even if {@link #isFull}. Exactly one of the callbacks is called, on the shard's thread. */
+    <T> void submit(Read<T> read, Consumer<T> onResult, BiConsumer<StorageFault, String> onFailure) {
+        if (!jobs.begin()) {
+            onFailure.accept(StorageFault.STOPPED, "the storage has been closed");
+            return;
+        }
+        inFlight++;
+        threads.reads().execute(() -> {
+            Runnable completion;
+            try {
+                T result = read.from(tables);
+                completion = () -> {
+                    inFlight--;
+                    onResult.accept(result);
+                };
+            } catch (IOException e) {
+                completion = failed(e, onFailure);
+            } catch (UncheckedIOException e) {
+                completion = failed(Objects.requireNonNull(e.getCause()), onFailure);
+            } finally {
+                jobs.end();
+            }
+            threads.toShard(shard, completion);
+        });
+    }
+
+    /** Reports damage on the read thread, and returns the task that completes the read on the shard's thread. */
+    private Runnable failed(IOException failure, BiConsumer<StorageFault, String> onFailure) {
+        String detail = "a table could not be read: " + failure.getMessage();
+        if (failure instanceof DamagedTableException damaged) {
+            damage.found(damaged.number(), detail);
+        }
+        return () -> {
+            inFlight--;
+            onFailure.accept(DamagedTableException.faultOf(failure), detail);
+        };
+    }
+}

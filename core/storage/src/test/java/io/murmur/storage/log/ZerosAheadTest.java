@@ -1,0 +1,69 @@
+package io.murmur.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.kernel.Disk;
+import io.murmur.kernel.Storage.Entry;
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.data.Version;
+import io.murmur.kernel.ring.NodeId;
+import io.murmur.kernel.wire.WireWriter;
+import io.murmur.storage.file.FileDisk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Log segments in real files, which are filled with zeros ahead of their records. */
+class ZerosAheadTest {
+    /** Enough to pass the end of the first zeros. */
+    private static final int RECORDS = 400;
+
+    @Test
+    void segmentsThatWereNeverClosedAreReplayedWholeAndAreNoDamage(@TempDir Path folder) throws IOException {
+        try (FileDisk disk = FileDisk.open(folder);
+                Disk.Appender first = segment(disk, 1, -1);
+                Disk.Appender second = segment(disk, 2, first.size())) {
+            assertThat(Files.size(folder.resolve(CommitLog.nameOf(2)))).isGreaterThan(second.size());
+            List<Entry> found = new ArrayList<>();
+
+            LogReplay.Replayed replayed = LogReplay.replay(disk, (segment, write) -> found.add(write));
+
+            assertThat(found).hasSize(2 * RECORDS);
+            assertThat(replayed.damage()).isEmpty();
+            assertThat(replayed.validLengthOfLast()).isEqualTo(second.size());
+        }
+    }
+
+    @Test
+    void aClosedSegmentEndsWithItsLastRecord(@TempDir Path folder) throws IOException {
+        try (FileDisk disk = FileDisk.open(folder)) {
+            Disk.Appender segment = segment(disk, 1, -1);
+
+            segment.close();
+
+            assertThat(folder.resolve(CommitLog.nameOf(1))).hasSize(segment.size());
+        }
+    }
+
+    private static Disk.Appender segment(Disk disk, long number, long lengthOfFormer) throws IOException {
+        Disk.Appender file = disk.create(CommitLog.nameOf(number));
+        file.append(LogFormat.header(number, lengthOfFormer, 0));
+        for (int each = 1; each <= RECORDS; each++) {
+            WireWriter writes = new WireWriter();
+            Cell cell = new Cell.Live(new Version(each, new NodeId(1, 1)), Cell.NEVER, new byte[1000]);
+            LogFormat.writeEntry(writes, Key.of("default", "key-" + each), cell);
+            ByteBuffer record = ByteBuffer.allocate(LogFormat.RECORD_HEADER_BYTES + writes.size());
+            writes.copyTo(record.position(LogFormat.RECORD_HEADER_BYTES));
+            LogFormat.writeRecordHeader(record, 0, writes.size(), number, file.size(), 0);
+            file.expectShortSyncs();
+            file.append(record.flip());
+        }
+        return file;
+    }
+}
