@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What any storage must do. Bound by each implementation's own test class. */
-abstract class StorageContract {
+public abstract class StorageContract {
 
     private static final NodeId NODE = new NodeId(1, 2);
 
@@ -51,11 +51,11 @@ abstract class StorageContract {
         return opened;
     }
 
-    static Key key(int number) {
+    public static Key key(int number) {
         return Key.of("default", "key-" + number);
     }
 
-    static Cell live(long timestamp, int length) {
+    public static Cell live(long timestamp, int length) {
         byte[] value = new byte[length];
         new Random(timestamp).nextBytes(value);
         return new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, value);

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * be copied by each collection in place of one. Records are made and changed on the shard's thread; those that do not change any more may
  * be read by others.
  */
-final class PackedCells {
+public final class PackedCells {
     /** So many bytes each packed record begins with. */
-    static final int BODY_AT = 16;
+    public static final int BODY_AT = 16;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -110,7 +110,7 @@ final class PackedCells {
     }
 
     /** Returns a new record. */
-    Object of(Key key, Cell cell) {
+    public Object of(Key key, Cell cell) {
         int length = packedLength(key, cell);
         if (length >= 0) {
             byte[] packed = new byte[length];
@@ -122,19 +122,19 @@ final class PackedCells {
     }
 
     /** Writes another cell of its key over a record, when it has just about the right length. */
-    boolean overwrite(Object record, Key key, Cell cell) {
+    public boolean overwrite(Object record, Key key, Cell cell) {
         return record instanceof byte[] packed
                 && fits(packedLength(key, cell), packed.length)
                 && pack(packed, key, cell);
     }
 
     /** Returns whether a record of this length is to use a place. A quarter may lie idle: else each change of length would need another place. */
-    static boolean fits(int length, int place) {
+    public static boolean fits(int length, int place) {
         return length >= 0 && length <= place && place - length <= place / 4;
     }
 
     /** Returns whether a record has the value of a cell, whatever their versions are. */
-    static boolean hasValue(byte[] packed, Cell cell) {
+    public static boolean hasValue(byte[] packed, Cell cell) {
         int state = state(packed);
         int from = valueAt(state);
         return kind(state) != TOMBSTONE
@@ -143,7 +143,7 @@ final class PackedCells {
     }
 
     /** Returns where the key of a record ends, of which the first {@link #BODY_AT} bytes are enough. */
-    static int keyEnd(byte[] packed) {
+    public static int keyEnd(byte[] packed) {
         return valueAt(state(packed));
     }
 
@@ -152,7 +152,7 @@ final class PackedCells {
     }
 
     /** Less than 0 when it is not to be packed. */
-    static int packedLength(Key key, Cell cell) {
+    public static int packedLength(Key key, Cell cell) {
         return switch (cell) {
             case Cell.Tombstone ignored -> BODY_AT + key.bytes().length;
             case Cell.Live live ->
@@ -171,7 +171,7 @@ final class PackedCells {
     }
 
     /** Writes a record to the beginning of an array that is long enough. Returns false, and writes nothing, when no number is left for its node or its cache. */
-    boolean pack(byte[] packed, Key key, Cell cell) {
+    public boolean pack(byte[] packed, Key key, Cell cell) {
         int node = nodes.numberOf(cell.version().node());
         int cache = caches.numberOf(key.cache());
         if (node < 0 || cache < 0) {
@@ -195,7 +195,7 @@ final class PackedCells {
         return true;
     }
 
-    boolean isOf(Object record, Key key) {
+    public boolean isOf(Object record, Key key) {
         if (record instanceof byte[] packed) {
             int state = state(packed);
             byte[] name = key.bytes();
@@ -207,7 +207,7 @@ final class PackedCells {
         return ((Whole) record).key.equals(key);
     }
 
-    Cell cell(Object record) {
+    public Cell cell(Object record) {
         if (!(record instanceof byte[] packed)) {
             return ((Whole) record).cell;
         }
@@ -222,7 +222,7 @@ final class PackedCells {
                 version, expiry, Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + (state >>> VALUE_SHIFT)));
     }
 
-    Key key(Object record) {
+    public Key key(Object record) {
         if (!(record instanceof byte[] packed)) {
             return ((Whole) record).key;
         }
@@ -231,14 +231,14 @@ final class PackedCells {
     }
 
     /** Returns something that depends on the bytes of a short record, so that the processor has them. */
-    static int touch(@Nullable Object record) {
+    public static int touch(@Nullable Object record) {
         return record instanceof byte[] packed
                 ? packed[Math.min(packed.length - 1, CACHE_LINE_BYTES)] + packed[packed.length - 1]
                 : 0;
     }
 
     /** The order of keys within a slot. */
-    int compareKeys(Object record, Key key) {
+    public int compareKeys(Object record, Key key) {
         if (!(record instanceof byte[] packed)) {
             return ((Whole) record).key.compareTo(key);
         }
@@ -252,7 +252,7 @@ final class PackedCells {
     }
 
     /** The same for the keys of two records. */
-    int compareRecords(Object record, Object other) {
+    public int compareRecords(Object record, Object other) {
         if (!(record instanceof byte[] one && other instanceof byte[] two)
                 || !cache(one).equals(cache(two))) {
             return compareKeys(record, key(other));
@@ -262,7 +262,7 @@ final class PackedCells {
     }
 
     /** As {@link Cell#compare}. */
-    int compare(Object record, Cell cell) {
+    public int compare(Object record, Cell cell) {
         if (record instanceof byte[] packed) {
             int byTimestamp = Long.compareUnsigned(
                     (long) LONG.get(packed, 0), cell.version().timestamp());
@@ -278,7 +278,7 @@ final class PackedCells {
     }
 
     /** As {@link Key#hashCode} of its key. */
-    int hash(Object record) {
+    public int hash(Object record) {
         if (!(record instanceof byte[] packed)) {
             return ((Whole) record).key.hashCode();
         }
@@ -288,14 +288,14 @@ final class PackedCells {
     }
 
     /** In memory, about, without what finds and orders it. */
-    static int weightBytes(Object record) {
+    public static int weightBytes(Object record) {
         return record instanceof byte[] packed
                 ? ARRAY_HEADER_BYTES + packed.length
                 : WHOLE_OVERHEAD_BYTES + ((Whole) record).key.bytes().length + ((Whole) record).cell.weightBytes();
     }
 
     /** Returns whether a record is a value of this cache that is not newer than a timestamp. */
-    boolean isValue(Object record, String cache, long upToTimestamp) {
+    public boolean isValue(Object record, String cache, long upToTimestamp) {
         if (record instanceof byte[] packed) {
             return kind(state(packed)) != TOMBSTONE
                     && Long.compareUnsigned((long) LONG.get(packed, 0), upToTimestamp) <= 0

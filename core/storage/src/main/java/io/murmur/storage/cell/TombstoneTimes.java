@@ -13,13 +13,13 @@ import java.util.function.IntToLongFunction;
  * @param slots of the sample
  * @param moments of the sample
  */
-record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
+public record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
 
-    static final long NEVER = Cell.NEVER;
+    public static final long NEVER = Cell.NEVER;
     static final int MAX_SAMPLED = 256;
 
     /** A purge boundary greater than this is past the cell ({@link PurgeBoundaries#isPast}); {@link #NEVER} when none is. */
-    static long momentOf(Cell cell) {
+    public static long momentOf(Cell cell) {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.version().wallMillis();
             case Cell.Live live -> Math.max(live.version().wallMillis(), live.expiresAtMillis());
@@ -27,7 +27,7 @@ record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
     }
 
     /** About how many are past their slot's purge boundary. */
-    long past(IntToLongFunction purgeBoundaryOfSlot) {
+    public long past(IntToLongFunction purgeBoundaryOfSlot) {
         long sampled = 0;
         for (int i = 0; i < slots.length; i++) {
             sampled += moments[i] < purgeBoundaryOfSlot.applyAsLong(slots[i]) ? 1 : 0;
@@ -36,7 +36,7 @@ record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
     }
 
     /** Counts as a table is written. */
-    static final class Census {
+    public static final class Census {
         private final short[] slots = new short[MAX_SAMPLED];
         private final long[] moments = new long[MAX_SAMPLED];
         private int sampled;
@@ -44,7 +44,7 @@ record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
         private long count;
         private long oldest = NEVER;
 
-        void add(int slot, Cell cell) {
+        public void add(int slot, Cell cell) {
             long moment = momentOf(cell);
             if (moment == NEVER) {
                 return;
@@ -73,7 +73,7 @@ record TombstoneTimes(long count, long oldest, short[] slots, long[] moments) {
             each *= 2;
         }
 
-        TombstoneTimes deaths() {
+        public TombstoneTimes deaths() {
             return new TombstoneTimes(
                     count, oldest, java.util.Arrays.copyOf(slots, sampled), java.util.Arrays.copyOf(moments, sampled));
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In memory, made from the log and from what tables tell of their marks ({@link SsTableMetadata}). Safe from any thread; marks of one slot are
  * taken by one thread.
  */
-final class Clears {
+public final class Clears {
 
     /** By cache; replaced when another one is cleared for the first time. */
     private volatile Map<String, AtomicReferenceArray<@Nullable Bound>> byCache = Map.of();
@@ -46,7 +46,7 @@ final class Clears {
      *
      * @return whether that changes what is hidden
      */
-    boolean take(Key key, Cell mark) {
+    public boolean take(Key key, Cell mark) {
         String cache = ClearMark.cacheOf(key.cache());
         AtomicReferenceArray<@Nullable Bound> bounds = boundsOf(cache);
         Bound bound = Bound.of(mark);
@@ -74,19 +74,19 @@ final class Clears {
     }
 
     /** Returns what a read finds of a key that holds nothing above the bound: a tombstone of the bound's version, or nothing when there is none. */
-    ReadOutcome.Found of(Key key) {
+    public ReadOutcome.Found of(Key key) {
         AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(key.cache());
         Bound bound = bounds == null ? null : bounds.get(key.slot());
         return bound == null ? ReadOutcome.Found.NOTHING : bound.found;
     }
 
     /** Returns whether the cell is not above the bound, and so is not there any more. */
-    boolean hides(Key key, Cell cell) {
+    public boolean hides(Key key, Cell cell) {
         Cell bound = of(key).cell();
         return bound != null && !cell.version().isAfter(bound.version());
     }
 
-    boolean hides(Entry entry) {
+    public boolean hides(Entry entry) {
         return hides(entry.key(), entry.cell());
     }
 

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Schedule of compactions: one at a time in the background, step by step, as long as there are tables to merge. */
-final class CompactionSchedule {
+public final class CompactionSchedule {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactionSchedule.class);
 
@@ -27,7 +27,7 @@ final class CompactionSchedule {
     private final StoreCounters counters;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    CompactionSchedule(
+    public CompactionSchedule(
             SsTableSet tables,
             Executor background,
             BackgroundJobs jobs,
@@ -43,7 +43,7 @@ final class CompactionSchedule {
     }
 
     /** Begins a compaction unless one is under way. From any thread. */
-    void beginIfDue() {
+    public void beginIfDue() {
         List<SsTable> now = tables.tables();
         if (Compaction.choose(now).isEmpty() && !purge.isDue(now)) {
             return;

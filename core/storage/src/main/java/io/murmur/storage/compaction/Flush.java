@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Flush of a shard's frozen memtables into tables: the oldest first, one at a time, in the background. One that fails is tried again
  * after a second. On the shard's thread, but for the writing.
  */
-final class Flush {
+public final class Flush {
 
     private static final Logger LOG = LoggerFactory.getLogger(Flush.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -38,7 +38,7 @@ final class Flush {
     private boolean running;
     private boolean pausing;
 
-    Flush(
+    public Flush(
             int shard,
             Memtables memory,
             SsTableSet tables,
@@ -59,7 +59,7 @@ final class Flush {
     private record Awaited(long drops, Runnable then) {}
 
     /** Runs this once all memtables that are frozen by now have become tables. */
-    void whenFlushed(Runnable then) {
+    public void whenFlushed(Runnable then) {
         if (memory.frozen() == 0) {
             then.run();
         } else {
@@ -75,7 +75,7 @@ final class Flush {
     }
 
     /** Begins if there is something to do and nothing is under way. */
-    void beginIfDue(Runnable flushed) {
+    public void beginIfDue(Runnable flushed) {
         Memtable oldest = memory.oldestFrozen();
         if (running || oldest == null || pausing || !jobs.begin()) {
             return;
@@ -119,7 +119,7 @@ final class Flush {
     }
 
     /** Flushes the oldest now, on the caller's thread; for recovery, where memory is bounded too. */
-    void flushBlocking() {
+    public void flushBlocking() {
         Memtable oldest = memory.oldestFrozen();
         if (oldest == null) {
             return;

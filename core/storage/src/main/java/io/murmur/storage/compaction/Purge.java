@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * last two see {@code PurgeCycle}, which lets a purge boundary count here only once every segment written before the purge boundary counted for writes is
  * gone, and so all of its writes are in tables. Safe from any thread.
  */
-final class Purge {
+public final class Purge {
 
     /** A table with this share of cells to drop is rewritten. */
     private static final double SHARE = 0.1;
@@ -38,17 +38,17 @@ final class Purge {
     /** Tables to be merged because cells of one hide older ones in another. */
     private Set<Long> entangled = Set.of();
 
-    Purge(Clears clears) {
+    public Purge(Clears clears) {
         this.clears = clears;
     }
 
     /** From now on cells past this purge boundary may go. */
-    void allow(int slot, long purgeBoundary) {
+    public void allow(int slot, long purgeBoundary) {
         purgeBoundaries.set(slot, purgeBoundary);
     }
 
     /** All tables are worth another look. */
-    synchronized void begin(List<SsTable> tables) {
+    public synchronized void begin(List<SsTable> tables) {
         untried.clear();
         tables.forEach(table -> untried.add(table.number()));
     }

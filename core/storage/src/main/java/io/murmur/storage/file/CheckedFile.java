@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 /**
  * A small file that is replaced as a whole by a rename: {@code magic 8 | CRC32C of all behind 4 | body}. One writer at a time; blocks.
  */
-final class CheckedFile {
+public final class CheckedFile {
 
     private static final int CHECKED_FROM = 12;
 
@@ -22,7 +22,7 @@ final class CheckedFile {
      * @param name with its folder
      * @param what it is, for messages
      */
-    CheckedFile(Disk disk, Fatal fatal, String name, String what) {
+    public CheckedFile(Disk disk, Fatal fatal, String name, String what) {
         this.disk = disk;
         this.fatal = fatal;
         this.name = name;
@@ -30,7 +30,7 @@ final class CheckedFile {
     }
 
     /** What it holds; the body is at its first byte. */
-    record Content(long magic, ByteBuffer body) {}
+    public record Content(long magic, ByteBuffer body) {}
 
     private String folder() {
         return name.substring(0, name.indexOf('/'));
@@ -40,7 +40,7 @@ final class CheckedFile {
         return name + ".tmp";
     }
 
-    boolean exists() throws IOException {
+    public boolean exists() throws IOException {
         return disk.list(folder()).contains(name);
     }
 
@@ -50,7 +50,7 @@ final class CheckedFile {
      * @param remedy ends the message
      * @throws IOException also when it is not what was written
      */
-    Content read(String remedy) throws IOException {
+    public Content read(String remedy) throws IOException {
         disk.syncFolder(folder());
         byte[] bytes = DiskFiles.readAll(disk, name);
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -63,12 +63,12 @@ final class CheckedFile {
         throw damaged(remedy);
     }
 
-    IOException damaged(String remedy) {
+    public IOException damaged(String remedy) {
         return new IOException(what + " is damaged" + remedy);
     }
 
     /** Writes the next one beside the current one. When it throws, nothing has changed. */
-    void prepare(long magic, byte[] body) throws IOException {
+    public void prepare(long magic, byte[] body) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(CHECKED_FROM + body.length);
         bytes.position(CHECKED_FROM).put(body).flip();
         bytes.putLong(0, magic).putInt(Long.BYTES, checksum(bytes.array()));
@@ -80,7 +80,7 @@ final class CheckedFile {
     }
 
     /** Puts the prepared one in the place of the current one, durably. When that fails, nobody knows which one counts: the node stops. */
-    void commit() throws IOException {
+    public void commit() throws IOException {
         try {
             disk.rename(temporary(), name);
             disk.syncFolder(folder());

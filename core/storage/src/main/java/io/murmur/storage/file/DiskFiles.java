@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Helpers for reading the store's files. */
-final class DiskFiles {
+public final class DiskFiles {
 
     private DiskFiles() {}
 
     /** Reads a whole file. Performs blocking I/O. */
-    static byte[] readAll(Disk disk, String name) throws IOException {
+    public static byte[] readAll(Disk disk, String name) throws IOException {
         try (Disk.Source source = disk.open(name)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
             source.read(0, bytes);
@@ -24,7 +24,7 @@ final class DiskFiles {
      *
      * @throws IOException if the two magics differ in their last byte only
      */
-    static void checkVersion(String name, long magic, long expectedMagic) throws IOException {
+    public static void checkVersion(String name, long magic, long expectedMagic) throws IOException {
         if (magic != expectedMagic && magic >>> Byte.SIZE == expectedMagic >>> Byte.SIZE) {
             throw new IOException(name + " has format version " + version(magic) + ", but this build reads only version "
                     + version(expectedMagic) + "; use the build that wrote it, or start with an empty data folder");

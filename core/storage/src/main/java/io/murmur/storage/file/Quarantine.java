@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Quarantine of damaged files, which are kept for the operator in a folder where nothing reads them. */
-final class Quarantine {
+public final class Quarantine {
 
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
     static final String FOLDER = "damaged";
@@ -14,7 +14,7 @@ final class Quarantine {
     private Quarantine() {}
 
     /** Moves a file that counts no longer. When the disk does not do it, it goes as whatever counts no longer does. */
-    static void move(Disk disk, String folder, String name) {
+    public static void move(Disk disk, String folder, String name) {
         try {
             if (!disk.list(folder).contains(name)) {
                 return;

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #append} is called by shards; everything else runs on the log's thread.
  */
-final class CommitLog {
+public final class CommitLog {
 
-    static final String FOLDER = "log";
+    public static final String FOLDER = "log";
 
     private static final int FIRST_BUFFER_BYTES = 256 << 10;
     /** Room for one of the largest values. */
@@ -75,7 +75,7 @@ final class CommitLog {
      * @param freeDiskFloor fraction of the disk, 0 to 1, that must be free for writes to be accepted
      * @param replayed the segments that are there, and how much of the last is valid
      */
-    CommitLog(
+    public CommitLog(
             Disk disk,
             int segmentBytes,
             double freeDiskFloor,
@@ -111,7 +111,7 @@ final class CommitLog {
      * @param begun a new segment has been begun
      * @param deleted takes the oldest segment left after others may have been deleted; greater than any when there is none
      */
-    record Callbacks(Consumer<LogBatch> giveBack, LongSupplier oldestNeeded, Runnable begun, LongConsumer deleted) {}
+    public record Callbacks(Consumer<LogBatch> giveBack, LongSupplier oldestNeeded, Runnable begun, LongConsumer deleted) {}
 
     /** Hands a batch over. From a shard's thread; does not block. */
     void append(LogBatch batch) {
@@ -122,7 +122,7 @@ final class CommitLog {
     }
 
     /** The segment being written, or the last one before the first append. Any batch appended later lands in it or a later one. */
-    long segment() {
+    public long segment() {
         return segment;
     }
 
@@ -234,7 +234,7 @@ final class CommitLog {
      *
      * @param then called on the log's thread once all that was appended before is durable, unless the log has stopped
      */
-    void syncSoon(Runnable then) {
+    public void syncSoon(Runnable then) {
         thread.execute(() -> {
             boolean isUnsynced = appender != null && appender.size() > syncedLength;
             if (!stopped && (!isUnsynced || sync(List.of()))) {
@@ -297,7 +297,7 @@ final class CommitLog {
      *
      * @param then takes the last one before, or nothing when the disk had no room; called on the log's thread, unless the log has stopped
      */
-    void rollSoon(Consumer<OptionalLong> then) {
+    public void rollSoon(Consumer<OptionalLong> then) {
         thread.execute(() -> {
             long last = segment;
             roll();
@@ -325,7 +325,7 @@ final class CommitLog {
     }
 
     /** Deletes segments whose writes are all in tables. */
-    void deleteUnneededSoon() {
+    public void deleteUnneededSoon() {
         thread.execute(this::deleteUnneeded);
     }
 
@@ -349,7 +349,7 @@ final class CommitLog {
     }
 
     /** Syncs and closes; to be run on the log's thread after the last append. */
-    void close() {
+    public void close() {
         Disk.Appender current = appender;
         if (current != null && !stopped && sync(List.of())) {
             close(current);

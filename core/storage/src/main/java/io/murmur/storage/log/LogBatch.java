@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The writes and promises of one shard that become durable together. Filled by the shard's thread, then handed to the log's, then back; never in the
  * hands of two at once.
  */
-final class LogBatch {
+public final class LogBatch {
 
     /** A write that waits. */
-    record Waiting(Key key, Cell cell, Consumer<WriteOutcome> then) {}
+    public record Waiting(Key key, Cell cell, Consumer<WriteOutcome> then) {}
 
     /** Of memory, about: nothing of it is in the log but the greatest. */
     private static final int BYTES_OF_A_PROMISE = 64;
@@ -105,12 +105,12 @@ final class LogBatch {
         faultDetail = detail;
     }
 
-    int shard() {
+    public int shard() {
         return shard;
     }
 
     /** Returns the writes in the order in which they were added. */
-    List<Waiting> writes() {
+    public List<Waiting> writes() {
         return writes;
     }
 
@@ -142,22 +142,21 @@ final class LogBatch {
         segment = logSegment;
     }
 
-    long segment() {
+    public long segment() {
         return segment;
     }
 
     /** Returns why the log could not store this batch, or null if it was stored. */
-    @Nullable
-    StorageFault fault() {
+    public @Nullable StorageFault fault() {
         return fault;
     }
 
-    String faultDetail() {
+    public String faultDetail() {
         return faultDetail;
     }
 
     /** Returns whether this batch was stored without asking for an fsync, so that a periodic one must follow. */
-    boolean needsLaterSync() {
+    public boolean needsLaterSync() {
         return !needsSync && fault == null;
     }
 

@@ -17,13 +17,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Replay of the commit log at start. */
-final class LogReplay {
+public final class LogReplay {
 
     private static final Pattern NAME = Pattern.compile(CommitLog.FOLDER + "/(\\d{12})\\.log");
 
     /** What to do with each write found. */
     @FunctionalInterface
-    interface Sink {
+    public interface Sink {
         void replay(long segment, Entry write) throws IOException;
     }
 
@@ -37,7 +37,7 @@ final class LogReplay {
      * @param damaged the segments that are broken
      * @param promised the greatest timestamp that was promised, as far as can be read
      */
-    record Replayed(
+    public record Replayed(
             List<Long> segments,
             long lastSegment,
             long validLengthOfLast,
@@ -54,7 +54,7 @@ final class LogReplay {
     }
 
     /** Hands every write that is there to the sink, and reports acknowledged data that is lost. */
-    static Replayed replay(Disk disk, Sink sink) throws IOException {
+    public static Replayed replay(Disk disk, Sink sink) throws IOException {
         return new LogReplay(sink).replay(disk);
     }
 
@@ -124,7 +124,7 @@ final class LogReplay {
      * Lets go of all segments, once all that could be read of them is in tables and what could not is known durably to be lost. The broken
      * ones are kept for the operator. The oldest first, each durably, so that after a crash on the way no gap is taken for damage.
      */
-    static Replayed setAside(Disk disk, Replayed replayed) throws IOException {
+    public static Replayed setAside(Disk disk, Replayed replayed) throws IOException {
         for (long segment : replayed.segments) {
             if (replayed.damaged.contains(segment)) {
                 Quarantine.move(disk, CommitLog.FOLDER, CommitLog.nameOf(segment));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Writes and promises of one shard on their way through the commit log, in batches: one is in the log while the next fills. On the shard's thread
  * alone, but for what it hands to the log.
  */
-final class ShardLog {
+public final class ShardLog {
 
     private final int index;
     private final StoreThreads threads;
@@ -42,7 +42,7 @@ final class ShardLog {
     private boolean handOverIsDue;
 
     /** @param delivered told after {@link #oldestUnapplied} has changed */
-    ShardLog(int index, StoreThreads threads, long maxPendingBytes, Runnable delivered) {
+    public ShardLog(int index, StoreThreads threads, long maxPendingBytes, Runnable delivered) {
         this.index = index;
         this.threads = threads;
         this.maxPendingBytes = maxPendingBytes;
@@ -50,26 +50,26 @@ final class ShardLog {
         this.filling = new LogBatch(index);
     }
 
-    void begin(CommitLog commitLog) {
+    public void begin(CommitLog commitLog) {
         log = commitLog;
     }
 
     /** Has all that is in the log by now written for good, soon. */
-    void syncSoon(Runnable then) {
+    public void syncSoon(Runnable then) {
         Objects.requireNonNull(log).syncSoon(then);
     }
 
     /** Returns whether too much waits already; less may for long cells, so that short ones still find room. */
-    boolean isFull(boolean isLong) {
+    public boolean isFull(boolean isLong) {
         return (isLong ? filling.weightBytes() : filling.shortBytes()) >= maxPendingBytes;
     }
 
     /** Returns what waits, for people. */
-    String waiting() {
+    public String waiting() {
         return filling.weightBytes() + " bytes wait for the commit log";
     }
 
-    void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+    public void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
         filling.add(key, cell, durability, then);
         if (ClearMark.isKey(key)) {
             clearing = filling;
@@ -77,7 +77,7 @@ final class ShardLog {
         handOverSoon();
     }
 
-    void promise(long timestamp, Consumer<PromiseOutcome> then) {
+    public void promise(long timestamp, Consumer<PromiseOutcome> then) {
         filling.promise(timestamp, then);
         handOverSoon();
     }
@@ -103,7 +103,7 @@ final class ShardLog {
     }
 
     /** Returns whether a read of the key has to wait. */
-    boolean isUnderWay(Key key) {
+    public boolean isUnderWay(Key key) {
         return clearing != null || lastWith(key) != null;
     }
 
@@ -119,7 +119,7 @@ final class ShardLog {
     }
 
     /** Calls back when all that is under way for a key has its effect; at once when nothing is. */
-    void whenApplied(Key key, Runnable then) {
+    public void whenApplied(Key key, Runnable then) {
         LogBatch last = lastWith(key);
         if (clearing != null) {
             whenAllApplied(then);
@@ -131,7 +131,7 @@ final class ShardLog {
     }
 
     /** Calls back when all that is under way has its effect; at once when nothing is. */
-    void whenAllApplied(Runnable then) {
+    public void whenAllApplied(Runnable then) {
         if (!filling.isEmpty()) {
             filling.whenSettled(then);
         } else if (inFlight != null) {
@@ -148,7 +148,7 @@ final class ShardLog {
      *
      * @param apply gives its writes their effect
      */
-    void done(LogBatch batch, Runnable apply) {
+    public void done(LogBatch batch, Runnable apply) {
         inFlight = null;
         applying = batch;
         appliedSegment = batch.segment();
@@ -167,7 +167,7 @@ final class ShardLog {
     }
 
     /** Returns the oldest log segment of which not all is in memory. */
-    long oldestUnapplied() {
+    public long oldestUnapplied() {
         return Math.min(appliedSegment, inFlight == null ? Long.MAX_VALUE : inFlightSegment);
     }
 }

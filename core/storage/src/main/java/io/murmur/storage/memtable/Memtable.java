@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each cell is one record ({@link PackedCells}), and so one object for a collection to copy.
  */
-final class Memtable {
+public final class Memtable {
 
     /** Of a record's place and hash, about. */
     private static final int OVERHEAD_BYTES = 12;
@@ -73,7 +73,7 @@ final class Memtable {
         return (long) OVERHEAD_BYTES + PackedCells.weightBytes(record);
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
@@ -83,7 +83,7 @@ final class Memtable {
     }
 
     /** No cell in here is larger. */
-    int largestCellBytes() {
+    public int largestCellBytes() {
         return largestCellBytes;
     }
 
@@ -98,7 +98,7 @@ final class Memtable {
     }
 
     /** All entries in key order. */
-    Iterator<Entry> entries() {
+    public Iterator<Entry> entries() {
         Iterator<Iterator<Object>> slots = IntStream.range(0, Slots.COUNT)
                 .mapToObj(slot -> index.inOrder(slot, null))
                 .iterator();

@@ -10,21 +10,20 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** A shard's memtables: the active one, which is written into, and the frozen ones, which wait to become tables. On its thread. */
-final class Memtables {
+public final class Memtables {
 
     private final PackedCells records;
     private Memtable active;
     private final Deque<Memtable> frozen = new ArrayDeque<>();
     private long drops;
 
-    Memtables(PackedCells records) {
+    public Memtables(PackedCells records) {
         this.records = records;
         this.active = new Memtable(records);
     }
 
     /** The merge of what they hold for a key. */
-    @Nullable
-    Cell get(Key key) {
+    public @Nullable Cell get(Key key) {
         Cell cell = active.get(key);
         for (Memtable table : frozen) {
             cell = Cell.merge(cell, table.get(key));
@@ -33,13 +32,13 @@ final class Memtables {
     }
 
     /** Prefetches the records of keys that are about to be written into the CPU cache. */
-    void expect(List<Key> keys) {
+    public void expect(List<Key> keys) {
         active.expect(keys);
         frozen.forEach(table -> table.expect(keys));
     }
 
     /** Merges a cell into the active one, and returns its merge with what all hold. */
-    Cell write(Key key, Cell cell, long segment) {
+    public Cell write(Key key, Cell cell, long segment) {
         Cell merged = active.write(key, cell, segment);
         if (frozen.isEmpty()) {
             return merged;
@@ -52,47 +51,46 @@ final class Memtables {
     }
 
     /** The first entries of a range are enough: a page takes no more than its limit from any source. */
-    void joinFirst(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+    public void joinFirst(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
         active.joinFirst(page, firstSlot, lastSlot, after, limit);
         frozen.forEach(table -> table.joinFirst(page, firstSlot, lastSlot, after, limit));
     }
 
-    long activeBytes() {
+    public long activeBytes() {
         return active.bytes();
     }
 
     /** Whether the active one holds a write from a log segment older than this. */
-    boolean activeIsOlderThan(long segment) {
+    public boolean activeIsOlderThan(long segment) {
         return active.oldestSegment() < segment;
     }
 
-    void freeze() {
+    public void freeze() {
         frozen.addLast(active);
         active = new Memtable(records);
     }
 
-    int frozen() {
+    public int frozen() {
         return frozen.size();
     }
 
-    @Nullable
-    Memtable oldestFrozen() {
+    public @Nullable Memtable oldestFrozen() {
         return frozen.peekFirst();
     }
 
     /** Lets go of a frozen one that has become a table. */
-    void drop(Memtable table) {
+    public void drop(Memtable table) {
         frozen.remove(table);
         drops++;
     }
 
     /** Grows when a memtable has become a table: whoever looked into the tables before has to look again. */
-    long drops() {
+    public long drops() {
         return drops;
     }
 
     /** The oldest log segment that holds a write that is in no table yet; greater than any when there is none. */
-    long oldestSegment() {
+    public long oldestSegment() {
         long oldest = active.oldestSegment();
         for (Memtable table : frozen) {
             oldest = Math.min(oldest, table.oldestSegment());
@@ -101,7 +99,7 @@ final class Memtables {
     }
 
     /** No cell is past a purge boundary that is not greater. */
-    long oldestDeath() {
+    public long oldestDeath() {
         long oldest = active.oldestDeath();
         for (Memtable table : frozen) {
             oldest = Math.min(oldest, table.oldestDeath());
@@ -109,7 +107,7 @@ final class Memtables {
         return oldest;
     }
 
-    long bytes() {
+    public long bytes() {
         long bytes = active.bytes();
         for (Memtable table : frozen) {
             bytes += table.bytes();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * new cell waits in a small queue and comes into the main one only if it was used meanwhile, or had left not long ago; at the head of the
  * main queue a use buys another round. A read so moves nothing, and what is read once, by a scan for instance, pushes nothing out.
  */
-final class RowCache {
+public final class RowCache {
 
     /** Of all bytes, as the paper has it. */
     private static final double SMALL_SHARE = 0.1;
@@ -36,7 +36,7 @@ final class RowCache {
     long touched;
 
     /** @param maxBytes of memory for all that is held, about; a cell that would take more than a tenth of it is not held */
-    RowCache(long maxBytes, PackedCells records) {
+    public RowCache(long maxBytes, PackedCells records) {
         this.maxBytes = Math.min(maxBytes, Slabs.MAX_BYTES);
         this.records = records;
         this.rows = new Rows(records);
@@ -82,8 +82,7 @@ final class RowCache {
     }
 
     /** What is held for a key, which counts as a use. */
-    @Nullable
-    Cell get(Key key) {
+    public @Nullable Cell get(Key key) {
         int row = index.find(key);
         if (row == Slabs.NONE) {
             return null;
@@ -93,7 +92,7 @@ final class RowCache {
     }
 
     /** Holds a cell, or nothing, in place of what was held for its key. */
-    void put(Key key, Cell cell) {
+    public void put(Key key, Cell cell) {
         int former = index.find(key);
         int hash = key.hashCode();
         if (former == Slabs.NONE) {
@@ -149,7 +148,7 @@ final class RowCache {
      * @param from where the part begins: 0 at first, then what the call before returned
      * @return where the next part begins, 0 when there is none
      */
-    long findUsed(long from, String cache, long upToTimestamp, BiPredicate<Key, Cell> isCleared, List<Uses.Used> found) {
+    public long findUsed(long from, String cache, long upToTimestamp, BiPredicate<Key, Cell> isCleared, List<Uses.Used> found) {
         return index.showSegment(from, row -> {
             if (rows.uses(row) > 0 && records.isValue(rows.record(row), cache, upToTimestamp)) {
                 Key key = records.key(rows.record(row));
@@ -165,7 +164,7 @@ final class RowCache {
     }
 
     /** Returns the uses of a key's cell, and counts none. */
-    Uses.Used uses(Key key) {
+    public Uses.Used uses(Key key) {
         int row = index.find(key);
         return row == Slabs.NONE ? Uses.Used.never(key) : used(key, row);
     }
@@ -174,7 +173,7 @@ final class RowCache {
         return new Uses.Used(key, rows.uses(row), rows.has(row, Rows.PROMOTED));
     }
 
-    void setUses(Uses.Used used) {
+    public void setUses(Uses.Used used) {
         int row = index.find(used.key());
         if (row != Slabs.NONE) {
             rows.setUses(row, used.uses(), used.isPromoted());
@@ -187,7 +186,7 @@ final class RowCache {
      *
      * @param absent is shown most of the keys that are not held
      */
-    void expect(List<Key> keys, Consumer<Key> absent) {
+    public void expect(List<Key> keys, Consumer<Key> absent) {
         int[] guessed = index.guess(keys);
         touched += rows.touch(guessed);
         for (int place = 0; place < guessed.length; place++) {

@@ -23,7 +23,7 @@ public record StoreThreads(Executor log, Executor reads, Executor background, Li
     }
 
     /** Runs a task on a shard's thread. When that has ended, as it has when a node stops, nobody is left to be told. */
-    void toShard(int shard, Runnable task) {
+    public void toShard(int shard, Runnable task) {
         try {
             shards.get(shard).execute(task);
         } catch (RejectedExecutionException ignored) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A change is asked for, then written; several that were asked for meanwhile are written together. Only damage counts at once, since to
  * refuse too early does no harm. Safe from any thread; {@link #write} blocks.
  */
-final class SlotMetadata {
+public final class SlotMetadata {
 
     static final String NAME = "slots/slotMetadata";
     private static final long MAGIC = 0x4D75_726D_536C_6F31L;
@@ -73,7 +73,7 @@ final class SlotMetadata {
      * @param mustExist whether there was one before: then a missing one is not taken for an empty one
      * @throws IOException also when it is damaged, or missing though there was one
      */
-    static SlotMetadata open(Disk disk, Fatal fatal, boolean mustExist) throws IOException {
+    public static SlotMetadata open(Disk disk, Fatal fatal, boolean mustExist) throws IOException {
         SlotMetadata slotMetadata = new SlotMetadata(disk, fatal);
         if (slotMetadata.file.exists()) {
             slotMetadata.read();
@@ -144,7 +144,7 @@ final class SlotMetadata {
     /**
      * Makes durable what was asked for before, and tells who asked. When it throws, nothing has changed, and the next call tries again.
      */
-    void write() throws IOException {
+    public void write() throws IOException {
         synchronized (file) {
             byte @Nullable [] body;
             long[] written;
@@ -179,12 +179,12 @@ final class SlotMetadata {
     // ---- purge boundaries
 
     /** A slot's purge boundary that is durable, and has not been taken back by damage. */
-    synchronized long purgeBoundary(int slot) {
+    public synchronized long purgeBoundary(int slot) {
         return Math.min(purgeBoundaries[slot], durablePurgeBoundaries[slot]);
     }
 
     /** Asks for higher purge boundaries; a damaged slot has none. */
-    synchronized void raise(int firstSlot, int lastSlot, IntPredicate wanted, long wallMillis, Runnable durable) {
+    public synchronized void raise(int firstSlot, int lastSlot, IntPredicate wanted, long wallMillis, Runnable durable) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (wanted.test(slot) && purgeBoundaries[slot] < wallMillis && !damaged.get(slot)) {
                 purgeBoundaries[slot] = wallMillis;
@@ -197,7 +197,7 @@ final class SlotMetadata {
     // ---- damage
 
     /** Whether the slot is to be refused. */
-    boolean isDamaged(int slot) {
+    public boolean isDamaged(int slot) {
         return wasAnyRefused && refused.get(slot) != 0;
     }
 
@@ -207,7 +207,7 @@ final class SlotMetadata {
     }
 
     /** Counts these slots as damaged at once, and asks for it to be made durable. */
-    synchronized void lose(int firstSlot, int lastSlot, String what) {
+    public synchronized void lose(int firstSlot, int lastSlot, String what) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             damagedAgain.set(slot);
             damaged.set(slot);
@@ -225,7 +225,7 @@ final class SlotMetadata {
      * The same for a table that still counts: until it has left, what can be read of it may be taken for held, and no rebuilding of these
      * slots can be the last.
      */
-    synchronized void loseLeaving(int firstSlot, int lastSlot, String what) {
+    public synchronized void loseLeaving(int firstSlot, int lastSlot, String what) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             leaving[slot]++;
         }
@@ -233,7 +233,7 @@ final class SlotMetadata {
     }
 
     /** That table counts no more, and who rebuilds these slots is about to be told. */
-    synchronized void hasLeft(int firstSlot, int lastSlot, IntPredicate wanted) {
+    public synchronized void hasLeft(int firstSlot, int lastSlot, IntPredicate wanted) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (wanted.test(slot)) {
                 leaving[slot]--;
@@ -242,7 +242,7 @@ final class SlotMetadata {
     }
 
     /** Nobody has begun to rebuild anything yet, so one rebuilding is enough for all that was lost before. */
-    synchronized void beginAnew() {
+    public synchronized void beginAnew() {
         damagedAgain.clear();
     }
 
@@ -251,7 +251,7 @@ final class SlotMetadata {
      *
      * @return false while a damaged table of theirs still counts: then nothing is asked for
      */
-    synchronized boolean mend(int firstSlot, int lastSlot, IntPredicate wanted, Runnable durable) {
+    public synchronized boolean mend(int firstSlot, int lastSlot, IntPredicate wanted, Runnable durable) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (wanted.test(slot) && leaving[slot] > 0) {
                 return false;
@@ -282,7 +282,7 @@ final class SlotMetadata {
      *
      * @return whether there are others
      */
-    synchronized boolean serve(int firstSlot, int lastSlot, IntPredicate wanted) {
+    public synchronized boolean serve(int firstSlot, int lastSlot, IntPredicate wanted) {
         boolean others = false;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (wanted.test(slot) && !damaged.get(slot)) {
@@ -295,12 +295,12 @@ final class SlotMetadata {
     }
 
     /** What was found and is not yet rebuilt, one line each. */
-    synchronized List<String> lines() {
+    public synchronized List<String> lines() {
         return losses.stream().map(SlotMetadata::line).toList();
     }
 
     /** What has damaged a slot. */
-    synchronized String lineOf(int slot) {
+    public synchronized String lineOf(int slot) {
         return losses.stream()
                 .filter(loss -> loss.firstSlot <= slot && slot <= loss.lastSlot)
                 .map(SlotMetadata::line)

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Writer of the slots' metadata in the background: what is asked for while it is being written goes with the next time. On a full disk it tries again,
  * until there is room. From any thread.
  */
-final class SlotMetadataWriter {
+public final class SlotMetadataWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlotMetadataWriter.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -22,13 +22,13 @@ final class SlotMetadataWriter {
     private final BackgroundJobs jobs;
     private final AtomicBoolean due = new AtomicBoolean();
 
-    SlotMetadataWriter(SlotMetadata slotMetadata, StoreThreads threads, BackgroundJobs jobs) {
+    public SlotMetadataWriter(SlotMetadata slotMetadata, StoreThreads threads, BackgroundJobs jobs) {
         this.slotMetadata = slotMetadata;
         this.threads = threads;
         this.jobs = jobs;
     }
 
-    void writeSoon() {
+    public void writeSoon() {
         if (due.compareAndSet(false, true)) {
             begin();
         }

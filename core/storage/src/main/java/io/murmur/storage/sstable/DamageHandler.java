@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Called on background threads; blocks.
  */
-final class DamageHandler {
+public final class DamageHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageHandler.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -33,12 +33,12 @@ final class DamageHandler {
 
     /** Is notified, on a background thread, after a damaged table has been removed from the live set. */
     @FunctionalInterface
-    interface Listener {
+    public interface Listener {
         /** Reports the range of slots, inclusive, in which the table may have held cells. */
         void tableLost(int firstSlot, int lastSlot);
     }
 
-    DamageHandler(
+    public DamageHandler(
             SsTableSet tables,
             SlotMetadata slotMetadata,
             StoreThreads threads,
@@ -54,7 +54,7 @@ final class DamageHandler {
     }
 
     /** A table has been found damaged. Only the first time, and only while it counts, something follows. */
-    void found(long number, String what) {
+    public void found(long number, String what) {
         for (SsTable table : tables.tables()) {
             if (table.number() == number && isFirst(number)) {
                 counters.recordDamagedTable();

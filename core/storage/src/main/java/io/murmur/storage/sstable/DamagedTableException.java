@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /** A table's file is not what was written. */
-final class DamagedTableException extends IOException {
+public final class DamagedTableException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
@@ -19,7 +19,7 @@ final class DamagedTableException extends IOException {
         this.number = number;
     }
 
-    long number() {
+    public long number() {
         return number;
     }
 

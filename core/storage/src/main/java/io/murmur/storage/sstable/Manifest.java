@@ -17,7 +17,7 @@ import java.util.List;
  * magic is the format version of all the store's files. A data folder of any other version is rejected, because its
  * files would otherwise be treated as damaged.
  */
-final class Manifest {
+public final class Manifest {
 
     private static final String NAME = "manifest/manifest";
     private static final long MAGIC = 0x4D75_726D_4D61_6E33L;
@@ -27,7 +27,7 @@ final class Manifest {
     private final Disk disk;
     private final CheckedFile file;
 
-    Manifest(Disk disk, Fatal fatal) {
+    public Manifest(Disk disk, Fatal fatal) {
         this.disk = disk;
         this.file = new CheckedFile(disk, fatal, NAME, "the manifest");
     }
@@ -38,7 +38,7 @@ final class Manifest {
      * @return whether there is a manifest, which is false before the first start
      * @throws IOException if the manifest is damaged or has another format version
      */
-    boolean checkVersion() throws IOException {
+    public boolean checkVersion() throws IOException {
         if (!file.exists()) {
             return false;
         }

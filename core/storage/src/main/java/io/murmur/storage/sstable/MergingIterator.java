@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  * Iterator over all entries of several tables behind a table key, in order, each key once with the merge of its cells. A cell is read when its entry is
  * taken, not before. Throws {@link java.io.UncheckedIOException} on the way when a table is broken.
  */
-final class MergingIterator implements Iterator<Entry> {
+public final class MergingIterator implements Iterator<Entry> {
 
     private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.place.key()));
 
     /** The next entry of a table, and where the one behind it comes from. */
     private record Head(SsTable.Place place, Iterator<SsTable.Place> source) {}
 
-    MergingIterator(List<SsTable> tables, byte[] from, boolean inclusive) {
+    public MergingIterator(List<SsTable> tables, byte[] from, boolean inclusive) {
         this(tables.stream().map(table -> table.from(from, inclusive)).toList());
     }
 
     /** @param sources entries of each table, in order */
-    MergingIterator(List<Iterator<SsTable.Place>> sources) {
+    public MergingIterator(List<Iterator<SsTable.Place>> sources) {
         sources.forEach(this::push);
     }
 

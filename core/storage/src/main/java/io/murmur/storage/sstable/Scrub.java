@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One step at a time, each on a background thread after a pause.
  */
-final class Scrub {
+public final class Scrub {
 
     private static final Duration ROUND = Duration.ofDays(1);
     /** With the step, about 20 MiB/s. */
@@ -38,7 +38,7 @@ final class Scrub {
     /** A table read in part. */
     private record UnderWay(SsTable table, Disk.Source source, CRC32C crc, long[] read) {}
 
-    Scrub(SsTableSet tables, StoreThreads threads, BackgroundJobs jobs, StoreCounters counters, DamageHandler losses) {
+    public Scrub(SsTableSet tables, StoreThreads threads, BackgroundJobs jobs, StoreCounters counters, DamageHandler losses) {
         this.tables = tables;
         this.threads = threads;
         this.jobs = jobs;
@@ -47,7 +47,7 @@ final class Scrub {
     }
 
     /** Begins with the tables that have not been verified. */
-    void begin() {
+    public void begin() {
         tables.tables().stream().filter(table -> !table.isVerified()).forEach(due::add);
         stepAfter(due.isEmpty() ? ROUND : PAUSE);
     }

@@ -27,9 +27,9 @@ import org.mapdb.Serializer;
  * A write-once MapDB file, and beside it a {@link SsTableMetadata small file} of what must be known without looking into it. Readable by
  * several threads; closed when it has been replaced and the last reader is done.
  */
-final class SsTable {
+public final class SsTable {
 
-    static final String FOLDER = "tables";
+    public static final String FOLDER = "tables";
     static final String MAP = "cells";
 
     private final long number;
@@ -57,7 +57,7 @@ final class SsTable {
      * @param largestCellBytes no cell in it is larger
      * @param fileChecksum CRC32C over the whole MapDB file
      */
-    record Facts(
+    public record Facts(
             long entries,
             int firstSlot,
             int lastSlot,
@@ -68,11 +68,11 @@ final class SsTable {
             TombstoneTimes deaths,
             SsTableCaches caches) {}
 
-    static String fileOf(long number) {
+    public static String fileOf(long number) {
         return String.format(Locale.ROOT, "%s/%012d.mapdb", FOLDER, number);
     }
 
-    static String factsFileOf(long number) {
+    public static String factsFileOf(long number) {
         return String.format(Locale.ROOT, "%s/%012d.facts", FOLDER, number);
     }
 
@@ -87,7 +87,7 @@ final class SsTable {
      * @param mostBytesToVerify a larger file is left to the scrub
      * @throws IOException when it is damaged or missing
      */
-    static SsTable open(Disk disk, long number, long mostBytesToVerify) throws IOException {
+    public static SsTable open(Disk disk, long number, long mostBytesToVerify) throws IOException {
         SsTableMetadata read = SsTableMetadata.read(disk, factsFileOf(number));
         Facts facts = read.facts();
         boolean verify = facts.fileBytes() <= mostBytesToVerify;
@@ -125,11 +125,11 @@ final class SsTable {
         }
     }
 
-    long number() {
+    public long number() {
         return number;
     }
 
-    Facts facts() {
+    public Facts facts() {
         return facts;
     }
 
@@ -139,7 +139,7 @@ final class SsTable {
     }
 
     /** Whether a cell in here may have a timestamp of at least this. */
-    boolean reaches(long timestamp) {
+    public boolean reaches(long timestamp) {
         return Long.compareUnsigned(facts.greatestTimestamp(), timestamp) >= 0;
     }
 
@@ -148,7 +148,7 @@ final class SsTable {
      *
      * @param hash the key's {@link KeyHash}
      */
-    boolean mayHold(Key key, long hash) {
+    public boolean mayHold(Key key, long hash) {
         return key.slot() >= facts.firstSlot() && key.slot() <= facts.lastSlot() && filter.mayHold(hash);
     }
 
@@ -158,8 +158,7 @@ final class SsTable {
     }
 
     /** The cell held for a key; throws when the file is broken, which MapDB tells by any exception whatever. */
-    @Nullable
-    Cell get(Key key) throws IOException {
+    public @Nullable Cell get(Key key) throws IOException {
         try {
             byte[] cell = cells.get(SsTableKey.of(key));
             return cell == null ? null : cell(cell);
@@ -169,10 +168,10 @@ final class SsTable {
     }
 
     /** An entry whose cell is read when it is asked for; that throws {@link UncheckedIOException} when the file is broken. */
-    record Place(Key key, Supplier<Cell> cell) {}
+    public record Place(Key key, Supplier<Cell> cell) {}
 
     /** Entries from this table key on, in order; throws {@link UncheckedIOException} on the way when the file is broken. */
-    Iterator<Place> from(byte[] tableKey, boolean inclusive) {
+    public Iterator<Place> from(byte[] tableKey, boolean inclusive) {
         ConcurrentNavigableMap<byte[], byte[]> behind = cells.tailMap(tableKey, inclusive);
         // Long cells lie outside the tree: whoever passes them by need not have read them.
         return facts.largestCellBytes() > SsTableWriter.LARGE_CELL_BYTES
@@ -228,12 +227,12 @@ final class SsTable {
     }
 
     /** Keeps the table open until {@link #release}; false when it has been closed already. */
-    boolean acquire() {
+    public boolean acquire() {
         return readers.getAndUpdate(n -> n == 0 ? 0 : n + 1) != 0;
     }
 
     /** To be called once for each {@link #acquire}, and once for all by whoever opened it. */
-    void release() {
+    public void release() {
         if (readers.decrementAndGet() == 0) {
             db.close();
         }

@@ -17,14 +17,14 @@ import java.util.TreeMap;
  * Caches that a table has cells of, and the {@link ClearMark}s among its cells: so that a start knows what is cleared without a look into the
  * tables, and that a table is known to be worth rewriting when its cells are cleared.
  */
-record SsTableCaches(List<Share> shares, List<Entry> marks) {
+public record SsTableCaches(List<Share> shares, List<Entry> marks) {
 
     /**
      * Cells of one cache.
      *
      * @param greatestTimestamp of all their versions
      */
-    record Share(String cache, long entries, long greatestTimestamp) {
+    public record Share(String cache, long entries, long greatestTimestamp) {
         private Share with(Cell cell) {
             return new Share(
                     cache,

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * A key as a table has it: slot (2 bytes), the cache's name, a zero byte, the key's bytes. Compared as unsigned bytes it has the order of
  * {@link Key}, since no cache's name has a zero byte or any but ASCII characters.
  */
-final class SsTableKey {
+public final class SsTableKey {
 
     private SsTableKey() {}
 
@@ -24,7 +24,7 @@ final class SsTableKey {
     }
 
     /** Smaller than every key of the slot, and greater than every key of the slots before it. */
-    static byte[] startOf(int slot) {
+    public static byte[] startOf(int slot) {
         return new byte[] {(byte) (slot >>> 8), (byte) slot};
     }
 

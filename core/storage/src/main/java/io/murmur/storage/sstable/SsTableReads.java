@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Runs one shard's blocking SSTable reads on the read threads, and delivers their results on the shard's thread. Counts
  * the reads in flight for backpressure, and reports damaged tables. Confined to the shard's thread.
  */
-final class SsTableReads {
+public final class SsTableReads {
 
     private static final int MAX_IN_FLIGHT = 4096;
 
@@ -27,11 +27,11 @@ final class SsTableReads {
 
     /** A blocking read of the live tables. */
     @FunctionalInterface
-    interface Read<T> {
+    public interface Read<T> {
         T from(SsTableSet tables) throws IOException;
     }
 
-    SsTableReads(int shard, SsTableSet tables, StoreThreads threads, BackgroundJobs jobs, DamageHandler damage) {
+    public SsTableReads(int shard, SsTableSet tables, StoreThreads threads, BackgroundJobs jobs, DamageHandler damage) {
         this.shard = shard;
         this.tables = tables;
         this.threads = threads;
@@ -44,27 +44,27 @@ final class SsTableReads {
      *
      * @param expected reads that are not in flight yet but must be counted
      */
-    boolean isFull(int expected) {
+    public boolean isFull(int expected) {
         return inFlight + expected >= MAX_IN_FLIGHT;
     }
 
     /** Describes the backlog, for the error message of a rejected request. */
-    String backlog() {
+    public String backlog() {
         return inFlight + " table look-ups wait";
     }
 
     /** Records that a damaged table has been removed. */
-    void tableLost() {
+    public void tableLost() {
         lostTables++;
     }
 
     /** Returns the number of tables lost so far. A read that overlaps a change of this number must be repeated. */
-    long lostTables() {
+    public long lostTables() {
         return lostTables;
     }
 
     /** Starts a read, even if {@link #isFull}. Exactly one of the callbacks is called, on the shard's thread. */
-    <T> void submit(Read<T> read, Consumer<T> onResult, BiConsumer<StorageFault, String> onFailure) {
+    public <T> void submit(Read<T> read, Consumer<T> onResult, BiConsumer<StorageFault, String> onFailure) {
         if (!jobs.begin()) {
             onFailure.accept(StorageFault.STOPPED, "the storage has been closed");
             return;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Readers on any thread; changes by background threads, one at a time.
  */
-final class SsTableSet {
+public final class SsTableSet {
 
     /** Of a page of entries: a thousand of the longest cells would be more than any heap. */
     private static final long PAGE_BYTES = 4 << 20;
@@ -56,7 +56,7 @@ final class SsTableSet {
      * Opens the tables that the manifest names. Damaged ones are set aside, after what they may have held is known durably to be lost: so
      * no crash on the way makes anybody forget it (invariant 8).
      */
-    static SsTableSet open(Disk disk, Manifest manifest, StoreCounters counters, SlotMetadata slotMetadata)
+    public static SsTableSet open(Disk disk, Manifest manifest, StoreCounters counters, SlotMetadata slotMetadata)
             throws IOException {
         List<Long> numbers = manifest.readOrBegin();
         List<SsTable> tables = new ArrayList<>();
@@ -104,21 +104,21 @@ final class SsTableSet {
         Quarantine.move(disk, SsTable.FOLDER, SsTable.factsFileOf(number));
     }
 
-    Disk disk() {
+    public Disk disk() {
         return disk;
     }
 
-    List<SsTable> tables() {
+    public List<SsTable> tables() {
         return tables;
     }
 
     /** Tables that may hold a cell of this key with a timestamp of at least this. Does not block. */
-    List<SsTable> suspects(Key key, long leastTimestamp) {
+    public List<SsTable> suspects(Key key, long leastTimestamp) {
         return suspects(key, leastTimestamp, counters::recordBloomSkip);
     }
 
     /** Returns something that depends on what the filters say of these keys, so that the processor has it. */
-    int touchFilters(List<Key> keys) {
+    public int touchFilters(List<Key> keys) {
         long[] hashes = keys.stream().mapToLong(KeyHash::of).toArray();
         int touched = 0;
         for (SsTable table : tables) {
@@ -146,8 +146,7 @@ final class SsTableSet {
     }
 
     /** The merge of what the tables hold for a key, but for cells with a smaller timestamp than this, which may be missed. Blocks. */
-    @Nullable
-    Cell get(Key key, long leastTimestamp) throws IOException {
+    public @Nullable Cell get(Key key, long leastTimestamp) throws IOException {
         List<SsTable> acquired = new ArrayList<>();
         try {
             // Skips were counted when it was asked whether to come here.
@@ -175,7 +174,7 @@ final class SsTableSet {
      *
      * @param isCut whether there may be more, though there are fewer than were asked for
      */
-    record Page(List<Entry> entries, boolean isCut) {}
+    public record Page(List<Entry> entries, boolean isCut) {}
 
     /**
      * The first entries of a range of slots, behind a key if there is one, each key once with the merge of its cells. Fewer than the limit when
@@ -183,7 +182,7 @@ final class SsTableSet {
      *
      * @param wanted leaves out other slots of the range
      */
-    Page scan(int firstSlot, int lastSlot, IntPredicate wanted, @Nullable Key after, int limit) throws IOException {
+    public Page scan(int firstSlot, int lastSlot, IntPredicate wanted, @Nullable Key after, int limit) throws IOException {
         byte[] from = after == null || after.slot() < firstSlot ? SsTableKey.startOf(firstSlot) : SsTableKey.of(after);
         List<SsTable> acquired = new ArrayList<>();
         try {
@@ -229,7 +228,7 @@ final class SsTableSet {
     }
 
     /** A number for a table to be written. */
-    synchronized long nextNumber() {
+    public synchronized long nextNumber() {
         return ++lastNumber;
     }
 
@@ -238,7 +237,7 @@ final class SsTableSet {
      *
      * @throws IOException when nothing has changed: it could not be written, or one of the merged has been set aside meanwhile
      */
-    synchronized void replace(List<SsTable> merged, @Nullable SsTable fresh) throws IOException {
+    public synchronized void replace(List<SsTable> merged, @Nullable SsTable fresh) throws IOException {
         List<SsTable> next = new ArrayList<>(tables);
         next.removeAll(merged);
         if (fresh != null) {
@@ -280,7 +279,7 @@ final class SsTableSet {
     }
 
     /** Links the files of all tables into a folder, and returns what they are. */
-    synchronized List<SavedFile> link(Path folder) throws IOException {
+    public synchronized List<SavedFile> link(Path folder) throws IOException {
         List<SavedFile> linked = new ArrayList<>();
         for (SsTable table : tables) {
             SsTable.Facts facts = table.facts();
@@ -307,7 +306,7 @@ final class SsTableSet {
                 tables.stream().mapToLong(table -> table.facts().fileBytes()).sum());
     }
 
-    synchronized void close() {
+    public synchronized void close() {
         tables.forEach(SsTable::release);
         tables = List.of();
     }

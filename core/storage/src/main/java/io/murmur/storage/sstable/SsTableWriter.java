@@ -14,7 +14,7 @@ import org.mapdb.Serializer;
  * Writer of a table from entries in key order: both files under temporary names, synced, then renamed, then the folder synced. Whoever finds
  * a table's final name finds all of it. Used by one background thread at a time; may be handed from one to the next between calls.
  */
-final class SsTableWriter {
+public final class SsTableWriter {
 
     /**
      * With a cell larger than this, cells are kept outside the tree's leaves: a leaf has up to 32 entries, and a read of one would load
@@ -28,7 +28,7 @@ final class SsTableWriter {
      * @param entries what the Bloom filter is made for
      * @param largestCellBytes no cell is larger
      */
-    record Expected(long entries, int largestCellBytes) {}
+    public record Expected(long entries, int largestCellBytes) {}
 
     private final Disk disk;
     private final long number;
@@ -46,7 +46,7 @@ final class SsTableWriter {
     private boolean finished;
 
     /** Begins a table of this number, which no table may have had. */
-    SsTableWriter(Disk disk, long number, Expected expected) throws IOException {
+    public SsTableWriter(Disk disk, long number, Expected expected) throws IOException {
         this.disk = disk;
         this.number = number;
         this.filter = BlockedBloomFilter.forKeys(expected.entries());
@@ -62,7 +62,7 @@ final class SsTableWriter {
     }
 
     /** Adds an entry whose key is greater than all before. */
-    void add(Entry entry) throws IOException {
+    public void add(Entry entry) throws IOException {
         row.clear();
         try {
             LongCells.write(row, entry.cell(), image.db().getStore());
@@ -83,12 +83,12 @@ final class SsTableWriter {
     }
 
     /** How many have been added. */
-    long entries() {
+    public long entries() {
         return entries;
     }
 
     /** Completes the table and opens it; nobody refers to it yet. */
-    SsTable finish() throws IOException {
+    public SsTable finish() throws IOException {
         String file = SsTable.fileOf(number);
         String factsFile = SsTable.factsFileOf(number);
         try {
@@ -121,7 +121,7 @@ final class SsTableWriter {
      * Gives up an unfinished table; leaves nothing behind as far as the disk still does as it is told. What stays, goes at the next
      * start.
      */
-    void abandon() {
+    public void abandon() {
         if (finished) {
             // The manifest may name it by now.
             return;

@@ -1,0 +1,14 @@
+/**
+ * Background jobs that write SSTables, and the rules for which cells they drop.
+ *
+ * <ul>
+ *   <li>{@code Flush} writes a frozen memtable as an SSTable.
+ *   <li>{@code CompactionSchedule} runs one size-tiered {@code Compaction} at a time.
+ *   <li>{@code Purge} decides which tombstones and expired cells can be dropped. {@code Clears} tracks the version up to which each
+ *       cache has been cleared.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.storage.compaction;
+
+import org.jspecify.annotations.NullMarked;
