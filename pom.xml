@@ -41,6 +41,8 @@
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
     <module>core/engine</module>
+    <module>core/security</module>
+    <module>testing/fixtures</module>
     <module>redis/lua</module>
     <module>client-java</module>
     <module>node</module>
@@ -209,6 +211,16 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

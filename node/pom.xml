@@ -53,6 +53,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
+      <artifactId>murmur-security</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
       <artifactId>murmur-lua</artifactId>
     </dependency>
     <!-- The command line speaks to a cluster as any client does. -->
@@ -137,6 +141,11 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Certificates for tests: good, expired, of another authority. -->

@@ -2,12 +2,12 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.backup.ChangeSegment;
 import io.murmur.node.backup.TestBucket;
 import io.murmur.node.cli.Main;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -34,7 +34,7 @@ class ClusterOverTlsTest {
 
     @BeforeEach
     void start() throws Exception {
-        log = new LogLines("io.murmur.node");
+        log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         cluster = new TestCluster(folder, List.of("a", "b", "c"), files.settings());
         cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));

@@ -3,7 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.murmur.node.redis.RespClient;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -46,7 +46,7 @@ class HttpSecurityTest {
 
     @BeforeEach
     void startANode() throws Exception {
-        log = new LogLines("io.murmur.node");
+        log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         files.ca().issue("a");
         files.users(

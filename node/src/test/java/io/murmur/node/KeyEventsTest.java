@@ -7,7 +7,7 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.redis.RespClient;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.RespClient;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

@@ -3,8 +3,8 @@ package io.murmur.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.demo.LocalCluster;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.demo.LocalCluster;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.OriginalRedis;
-import io.murmur.node.redis.RespClient;
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.RespClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;

@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.RespClient;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -41,7 +41,7 @@ class RespSecurityTest {
 
     @BeforeEach
     void start() throws Exception {
-        log = new LogLines("io.murmur.node");
+        log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         files.ca().issue("a");
         files.users(

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.RespClient;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.redis.Command;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.RespClient;
 import io.murmur.kernel.data.TaggedValue;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

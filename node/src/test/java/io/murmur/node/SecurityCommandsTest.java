@@ -3,7 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.node.cli.Main;
-import io.murmur.node.security.Users;
+import io.murmur.security.Users;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -254,7 +254,7 @@ class SecurityCommandsTest {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca()
                 .issue("a", builder -> builder.notAfter(java.time.Instant.now().plus(java.time.Duration.ofDays(5))));
-        try (LogLines log = new LogLines("io.murmur.node");
+        try (LogLines log = new LogLines("io.murmur");
                 TestCluster cluster = new TestCluster(folder, List.of("a"), files.settings())) {
             cluster.start("a", files.certificate("a"));
 

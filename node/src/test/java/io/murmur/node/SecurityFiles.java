@@ -1,8 +1,8 @@
 package io.murmur.node;
 
-import io.murmur.node.config.SecuritySettings;
-import io.murmur.node.security.SecretHash;
-import io.murmur.node.security.Security;
+import io.murmur.security.SecretHash;
+import io.murmur.security.Security;
+import io.murmur.security.SecuritySettings;
 import io.murmur.transport.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;

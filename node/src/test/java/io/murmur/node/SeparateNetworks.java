@@ -1,7 +1,7 @@
 package io.murmur.node;
 
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.demo.LocalCluster;
-import io.murmur.node.redis.RespClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;

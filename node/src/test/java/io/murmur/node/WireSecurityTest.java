@@ -81,7 +81,7 @@ class WireSecurityTest {
 
     @BeforeEach
     void startANode(@TempDir Path data) throws Exception {
-        log = new LogLines("io.murmur.node");
+        log = new LogLines("io.murmur");
         cluster = new TestCluster(data, List.of("a"), files.settings());
         cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         cluster.start("a", files.certificate("a"));

@@ -1,4 +1,4 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import io.murmur.kernel.message.Credentials;
 import io.netty.util.concurrent.DefaultThreadFactory;

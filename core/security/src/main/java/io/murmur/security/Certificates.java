@@ -1,6 +1,5 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
-import io.murmur.node.config.SecuritySettings;
 import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
 import io.netty.handler.ssl.ClientAuth;

@@ -1,4 +1,4 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,4 +1,4 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 /** Right of a user to do something with a cache. None is part of another but for {@link #ADMIN}, which comes with both. */
 public enum Right {

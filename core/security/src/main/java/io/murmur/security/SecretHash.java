@@ -1,4 +1,4 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,4 +1,4 @@
-package io.murmur.node.config;
+package io.murmur.security;
 
 import java.nio.file.Path;
 

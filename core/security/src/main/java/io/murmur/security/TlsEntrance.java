@@ -1,4 +1,4 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,9 +1,9 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.message.Credentials;
-import io.murmur.node.security.Authenticator.Verdict;
+import io.murmur.security.Authenticator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

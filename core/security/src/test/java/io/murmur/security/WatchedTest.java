@@ -1,9 +1,11 @@
-package io.murmur.node.security;
+package io.murmur.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.node.LogLines;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class WatchedTest {
 
@@ -105,13 +108,20 @@ class WatchedTest {
         Watched<String> watched = watched(file);
         Files.writeString(file, "new");
         isReadable = false;
-        try (LogLines log = new LogLines(Watched.class.getName())) {
+        Logger logger = (Logger) LoggerFactory.getLogger(Watched.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
             assertThat(refreshed(watched)).isFalse();
             assertThat(watched.refresh()).isFalse();
-            assertThat(log.lines())
+            assertThat(log.list)
+                    .extracting(ILoggingEvent::getFormattedMessage)
                     .filteredOn(line -> line.contains("not to be read"))
                     .as("said once")
                     .hasSize(1);
+        } finally {
+            logger.detachAppender(log);
         }
 
         isReadable = true;

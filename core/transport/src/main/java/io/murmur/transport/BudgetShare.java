@@ -1,4 +1,4 @@
-package io.murmur.node.memory;
+package io.murmur.transport;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;

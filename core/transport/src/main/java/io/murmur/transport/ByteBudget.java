@@ -1,4 +1,4 @@
-package io.murmur.node.memory;
+package io.murmur.transport;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.murmur.node.memory;
+package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurException;
-import io.murmur.node.security.SecretHash;
+import io.murmur.security.SecretHash;
 import io.murmur.testsupport.EmbeddedMurmur;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;

@@ -9,6 +9,7 @@ import io.murmur.kernel.Limits;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.node.memory.HeapShares;
+import io.murmur.security.SecuritySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

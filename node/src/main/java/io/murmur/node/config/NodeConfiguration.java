@@ -2,6 +2,7 @@ package io.murmur.node.config;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Limits;
+import io.murmur.security.SecuritySettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.node.http;
 
-import io.murmur.node.security.TlsEntrance;
+import io.murmur.security.TlsEntrance;
 import io.murmur.transport.TlsFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

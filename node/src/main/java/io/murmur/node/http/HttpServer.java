@@ -1,8 +1,8 @@
 package io.murmur.node.http;
 
 import io.murmur.kernel.Limits;
-import io.murmur.node.security.RefusalLog;
-import io.murmur.node.security.Security;
+import io.murmur.security.RefusalLog;
+import io.murmur.security.Security;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

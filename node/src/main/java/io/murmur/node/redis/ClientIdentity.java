@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.node.security.User;
+import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.ScheduledFuture;

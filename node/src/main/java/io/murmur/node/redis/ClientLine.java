@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.node.security.User;
+import io.murmur.security.User;
 
 /**
  * Line about a connection, as CLIENT LIST tells it.

@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
 import io.murmur.kernel.ring.Slots;
-import io.murmur.node.security.Right;
+import io.murmur.security.Right;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
 import io.murmur.kernel.CacheSettings;
-import io.murmur.node.security.User;
+import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.murmur.node.redis;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
-import io.murmur.node.security.Right;
-import io.murmur.node.security.User;
+import io.murmur.security.Right;
+import io.murmur.security.User;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

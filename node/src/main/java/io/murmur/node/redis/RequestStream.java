@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.node.memory.BudgetShare;
-import io.murmur.node.memory.ByteBudget;
+import io.murmur.transport.BudgetShare;
+import io.murmur.transport.ByteBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;

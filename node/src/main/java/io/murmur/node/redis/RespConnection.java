@@ -1,8 +1,8 @@
 package io.murmur.node.redis;
 
 import io.murmur.kernel.CacheSettings;
-import io.murmur.node.security.TlsEntrance;
-import io.murmur.node.security.User;
+import io.murmur.security.TlsEntrance;
+import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.TlsFailure;
 import io.murmur.transport.Transport;

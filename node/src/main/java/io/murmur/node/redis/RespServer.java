@@ -2,10 +2,10 @@ package io.murmur.node.redis;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Limits;
-import io.murmur.node.memory.ByteBudget;
-import io.murmur.node.security.Listening;
-import io.murmur.node.security.RefusalLog;
-import io.murmur.node.security.Security;
+import io.murmur.security.Listening;
+import io.murmur.security.RefusalLog;
+import io.murmur.security.Security;
+import io.murmur.transport.ByteBudget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;

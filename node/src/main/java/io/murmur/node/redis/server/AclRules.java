@@ -3,8 +3,8 @@ package io.murmur.node.redis.server;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.CommandRights;
 import io.murmur.node.redis.Commands;
-import io.murmur.node.security.Right;
-import io.murmur.node.security.User;
+import io.murmur.security.Right;
+import io.murmur.security.User;
 
 /**
  * Rights of a user in the words of Redis' access lists.

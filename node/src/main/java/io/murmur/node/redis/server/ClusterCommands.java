@@ -11,7 +11,7 @@ import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.server.RedisTopology.Place;
-import io.murmur.node.security.Right;
+import io.murmur.security.Right;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

@@ -11,7 +11,7 @@ import io.murmur.node.redis.KeyPlaces;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.Tracking;
 import io.murmur.node.redis.Tracking.Choice;
-import io.murmur.node.security.Right;
+import io.murmur.security.Right;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;

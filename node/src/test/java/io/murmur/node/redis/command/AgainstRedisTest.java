@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.OriginalRedis;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

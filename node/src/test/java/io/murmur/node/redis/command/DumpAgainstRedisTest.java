@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.OriginalRedis;
 import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,0 +1,21 @@
+/**
+ * Authentication, authorization and TLS for the ports of a node. With security off, a node has no
+ * {@link io.murmur.security.Security} instance.
+ *
+ * <ul>
+ *   <li>{@link io.murmur.security.Security} is the entry point. It loads the files named in
+ *       {@link io.murmur.security.SecuritySettings}, and {@link io.murmur.security.Watched} reloads them when they
+ *       change.
+ *   <li>{@link io.murmur.security.Users} is the parsed users file. Each {@link io.murmur.security.User} has a
+ *       {@link io.murmur.security.SecretHash} and a set of {@link io.murmur.security.Right}s for each cache.
+ *       {@link io.murmur.security.Authenticator} verifies credentials.
+ *   <li>{@link io.murmur.security.Listening} sets up a server socket. {@link io.murmur.security.TlsEntrance} detects
+ *       plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and
+ *       {@link io.murmur.security.Handshakes} bounds the CPU time spent on TLS handshakes.
+ *   <li>{@link io.murmur.security.RefusalLog} logs rejected connections at a limited rate.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.security;
+
+import org.jspecify.annotations.NullMarked;
