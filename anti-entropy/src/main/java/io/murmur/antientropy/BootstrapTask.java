@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.util.List;
 
 /** A node's catching up with one partition, which goes on until it is done, has failed, or is given up. On the shard's thread. */

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.data.ClearMark;
+import io.murmur.model.ClearMark;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

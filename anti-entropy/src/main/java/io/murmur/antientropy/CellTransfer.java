@@ -1,10 +1,10 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncRequest;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientRequest;
 import java.util.Collections;
 import java.util.List;
 

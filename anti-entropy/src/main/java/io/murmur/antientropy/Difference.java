@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

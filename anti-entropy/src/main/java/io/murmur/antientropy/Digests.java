@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Digest;
 
 /**
  * Arithmetic of {@link SlotDigest}s. They are sums, so the order of the entries does not matter, the digest of two disjoint sets is the sum

@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import static io.murmur.kernel.data.KeyHash.finish;
-import static io.murmur.kernel.data.KeyHash.mix;
+import static io.murmur.model.KeyHash.finish;
+import static io.murmur.model.KeyHash.mix;
 
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
+import io.murmur.model.Version;
 
 /**
  * 64 bits of a key and its cell's fingerprint, to be summed up. The sums of different sets of entries are equal by chance only, one time in 2^64.

@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Slots;
 import java.util.BitSet;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Backoff;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Backoff;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

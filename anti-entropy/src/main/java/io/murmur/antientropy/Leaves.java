@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
-import io.murmur.kernel.message.SyncRequest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 
 /**
  * Division of a slot into the leaves of its partition's hash tree: by the first bits of a hash of the key, and into so many that each has

@@ -1,13 +1,13 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Promises;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Rebuild;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Promises;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingSteps;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingSteps;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

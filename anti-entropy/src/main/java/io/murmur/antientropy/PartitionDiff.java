@@ -1,16 +1,16 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncReply.KeyDigest;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;

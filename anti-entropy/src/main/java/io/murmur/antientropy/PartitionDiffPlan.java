@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Key;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

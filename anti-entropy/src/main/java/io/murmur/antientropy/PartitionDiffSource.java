@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

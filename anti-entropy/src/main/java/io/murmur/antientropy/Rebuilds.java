@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

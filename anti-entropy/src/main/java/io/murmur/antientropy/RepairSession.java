@@ -1,10 +1,10 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;

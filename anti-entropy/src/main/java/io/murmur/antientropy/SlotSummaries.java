@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -31,7 +31,7 @@ final class SteppedScan {
         this.timers = timers;
     }
 
-    /** What is scanned: {@link io.murmur.kernel.Storage#scan}. */
+    /** What is scanned: {@link io.murmur.cluster.Storage#scan}. */
     @FunctionalInterface
     interface Cells {
         void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then);

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Backoff;
+import io.murmur.cluster.Backoff;
 
 /**
  * Parts that all repairs of a shard share.

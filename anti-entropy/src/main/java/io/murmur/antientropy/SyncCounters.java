@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.message.SyncReply;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

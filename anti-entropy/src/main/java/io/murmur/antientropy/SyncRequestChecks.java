@@ -1,10 +1,10 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

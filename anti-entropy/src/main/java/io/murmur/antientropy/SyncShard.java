@@ -1,10 +1,10 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Backoff;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Backoff;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,21 +1,21 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncReply.Head;
-import io.murmur.kernel.message.SyncReply.KeyDigest;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,11 +25,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An owner's side: answers those who catch up, and the other owners. Two things make it safe to rely on an answer ({@link io.murmur.kernel.ring.RingSteps}):
+ * An owner's side: answers those who catch up, and the other owners. Two things make it safe to rely on an answer ({@link io.murmur.model.ring.RingSteps}):
  *
  * <ul>
  *   <li>it is given only while this node sees the partition as the asker does, so from now on it refuses what is routed by an older ring;
- *   <li>and only once every write accepted before has taken effect ({@link io.murmur.kernel.Storage#settled}), so what was accepted by an
+ *   <li>and only once every write accepted before has taken effect ({@link io.murmur.cluster.Storage#settled}), so what was accepted by an
  *       older ring is in what is read. Waited for before each answer, since that costs next to nothing and needs no memory of askers.
  * </ul>
  *

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncReply.Head;
-import io.murmur.kernel.message.SyncReply.KeyDigest;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 
 /** Estimates of how many bytes things take in a frame, never less than they do. */
 final class WireBytes {

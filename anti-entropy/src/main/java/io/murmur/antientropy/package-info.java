@@ -22,7 +22,7 @@
  *   <li>{@link io.murmur.antientropy.PartitionDiffPlan}, {@link io.murmur.antientropy.Difference}, {@link io.murmur.antientropy.Leaves}, {@link
  *       io.murmur.antientropy.LeafSums}, {@link io.murmur.antientropy.Digests}, {@link io.murmur.antientropy.EntryHash}, {@link
  *       io.murmur.antientropy.CacheReplicas} (pure): what to move, and how it is found out without moving it.
- *   <li>{@link io.murmur.antientropy.Throttle}, {@link io.murmur.kernel.Backoff}, {@link io.murmur.antientropy.WireBytes}, {@link
+ *   <li>{@link io.murmur.antientropy.Throttle}, {@link io.murmur.cluster.Backoff}, {@link io.murmur.antientropy.WireBytes}, {@link
  *       io.murmur.antientropy.PageInTheMaking} (pure): how much, and when.
  * </ul>
  */

@@ -19,17 +19,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.antientropy.SyncWorld.Plant;
 import io.murmur.antientropy.SyncWorld.Running;
 import io.murmur.antientropy.SyncWorld.Sent;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -439,7 +439,7 @@ class BootstrapTaskTest {
 
     // ---- writes that are under way
 
-    /** What makes the steps of a ring safe: see {@link io.murmur.kernel.ring.RingSteps}. */
+    /** What makes the steps of a ring safe: see {@link io.murmur.model.ring.RingSteps}. */
     private Key acceptedByTheOldRingAndStillInTheLog() {
         sync.adoptAll(THREE);
         fill(20, 20);

@@ -2,12 +2,12 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Promises;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.cluster.Promises;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

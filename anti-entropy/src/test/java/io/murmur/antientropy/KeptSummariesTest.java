@@ -2,12 +2,12 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.murmur.antientropy;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingPlanner;
-import io.murmur.kernel.ring.RingSteps;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

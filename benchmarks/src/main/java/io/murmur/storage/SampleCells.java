@@ -1,10 +1,10 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ class JavaMemoryTest {
              num     #instances         #bytes  class name (module)
             -------------------------------------------------------
                1:       2049392      157081984  [B (java.base@25.0.3)
-               2:       1000000       24000000  io.murmur.kernel.data.Cell$Live
+               2:       1000000       24000000  io.murmur.model.Cell$Live
             Total       3049392      181081984
             """;
 
@@ -32,7 +32,7 @@ class JavaMemoryTest {
         assertThat(memory.classes())
                 .containsExactly(
                         new Instances("[B", 2_049_392, 157_081_984),
-                        new Instances("io.murmur.kernel.data.Cell$Live", 1_000_000, 24_000_000));
+                        new Instances("io.murmur.model.Cell$Live", 1_000_000, 24_000_000));
         assertThat(memory.liveBytes()).isEqualTo(181_081_984);
         assertThat(memory.nativeBytes()).isEmpty();
     }

@@ -1,9 +1,9 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

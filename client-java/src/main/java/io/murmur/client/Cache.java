@@ -1,14 +1,14 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Marker;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

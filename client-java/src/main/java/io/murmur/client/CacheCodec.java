@@ -1,14 +1,14 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
-import io.murmur.kernel.data.TaggedValue;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.Marker;
+import io.murmur.model.TaggedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.Failure.Effect;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

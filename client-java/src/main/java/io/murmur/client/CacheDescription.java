@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

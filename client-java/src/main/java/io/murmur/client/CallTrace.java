@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Trace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

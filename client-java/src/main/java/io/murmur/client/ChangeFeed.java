@@ -1,9 +1,9 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.feed.FollowerGroup;
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
+import io.murmur.model.Key;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.feed.FollowerGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

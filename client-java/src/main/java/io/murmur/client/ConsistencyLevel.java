@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 
 /**
  * Number of a key's owners that must answer before a call is done: one of the constants, named as in Cassandra, or {@link #owners a plain

@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Version;
 import java.time.Instant;
 
 /** Version of what a key holds: of two writes to one key, the one with the greater version wins, on all nodes alike. */

@@ -1,10 +1,10 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.feed.FollowerEntry;
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Key;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.feed.FollowerEntry;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

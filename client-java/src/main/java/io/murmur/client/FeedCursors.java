@@ -1,8 +1,8 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.feed.FollowerGroup;
-import io.murmur.kernel.message.ChangePosition;
+import io.murmur.model.Key;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.feed.FollowerGroup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

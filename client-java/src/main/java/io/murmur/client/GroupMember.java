@@ -1,9 +1,9 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.feed.FollowerEntry;
-import io.murmur.kernel.feed.FollowerGroup;
-import io.murmur.kernel.message.ChangePosition;
+import io.murmur.model.Clock;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.feed.FollowerEntry;
+import io.murmur.protocol.feed.FollowerGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
-import io.murmur.kernel.message.ClientReply;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
+import io.murmur.protocol.ClientReply;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.NoSuchElementException;

@@ -1,8 +1,8 @@
 package io.murmur.client;
 
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.ring.ClusterId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Handshake;
 import org.jspecify.annotations.Nullable;
 
 /** Ring that a client routes by, and the cluster that it is of. On the client's loop, where nothing else is said. */

@@ -1,10 +1,10 @@
 package io.murmur.client;
 
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.netty.channel.EventLoop;

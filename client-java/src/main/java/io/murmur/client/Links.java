@@ -1,10 +1,10 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure.Effect;
 import io.murmur.transport.Connection.Obstacle;
 import io.murmur.transport.Opening;
 import io.netty.channel.EventLoop;

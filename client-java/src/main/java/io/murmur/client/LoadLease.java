@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Marker;
+import io.murmur.model.Marker;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

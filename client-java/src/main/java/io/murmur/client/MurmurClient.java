@@ -1,16 +1,16 @@
 package io.murmur.client;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.ClientRequest.ManageCache.Action;
-import io.murmur.kernel.message.Credentials;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Clock;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.ManageCache.Action;
+import io.murmur.protocol.Credentials;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.Opening;
 import io.murmur.transport.Pem;
 import io.murmur.transport.SystemClock;

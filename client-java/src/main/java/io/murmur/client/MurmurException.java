@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.Failure;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.Origin;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Origin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Marker;
+import io.murmur.model.Marker;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Marker;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply.Result;
+import io.murmur.model.Marker;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply.Result;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

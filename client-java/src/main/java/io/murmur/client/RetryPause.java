@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.Failure;
 import java.util.concurrent.TimeUnit;
 
 /** Pauses between the attempts of a call. Pure functions. */

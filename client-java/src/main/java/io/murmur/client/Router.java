@@ -1,14 +1,14 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Failed;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Failed;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import io.murmur.transport.Opening;
 import io.netty.channel.EventLoop;
 import java.time.Duration;

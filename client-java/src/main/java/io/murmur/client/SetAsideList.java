@@ -1,9 +1,9 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.feed.FollowerEntry;
-import io.murmur.kernel.feed.SetAsideKey;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.protocol.feed.FollowerEntry;
+import io.murmur.protocol.feed.SetAsideKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.random.RandomGenerator;
 
 /**

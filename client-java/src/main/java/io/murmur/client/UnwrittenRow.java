@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.feed.SetAsideKey;
+import io.murmur.model.Key;
+import io.murmur.protocol.feed.SetAsideKey;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

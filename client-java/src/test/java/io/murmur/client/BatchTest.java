@@ -3,12 +3,12 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.MurmurException.Effect;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

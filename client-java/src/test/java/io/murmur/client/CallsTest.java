@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.murmur.client.MurmurException.Effect;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URL;

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

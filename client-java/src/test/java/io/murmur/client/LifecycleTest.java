@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.murmur.client.MurmurException.Effect;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.wire.MessageCodec;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.NearSource.Found;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.protocol.Failure.Effect;
 import org.junit.jupiter.api.Test;
 
 /** Which failures count as an outage of the whole cluster. */

@@ -2,10 +2,10 @@ package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.murmur.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

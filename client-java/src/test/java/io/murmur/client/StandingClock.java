@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Clock;
+import io.murmur.model.Clock;
 import java.time.Duration;
 
 /** A client's clock that stands until a test moves it, so that no call's time is over because the machine is busy. Safe from any thread. */

@@ -1,10 +1,10 @@
 package io.murmur.gossip;
 
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.GossipMessage.Ping;
+import io.murmur.cluster.message.GossipMessage.PingRequest;
 import io.murmur.gossip.Endpoint.Verdict;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.message.GossipMessage.Ping;
-import io.murmur.kernel.message.GossipMessage.PingRequest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

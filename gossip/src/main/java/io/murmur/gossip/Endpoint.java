@@ -1,9 +1,9 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.message.EndpointAttributes;
-import io.murmur.kernel.message.EndpointDigest;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Another node: what is known of it ({@link EndpointTable} writes that) and what is believed of it ({@link Detection} does). */

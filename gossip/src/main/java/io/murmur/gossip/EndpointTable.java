@@ -1,10 +1,10 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.message.EndpointAttributes;
-import io.murmur.kernel.message.EndpointDigest;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.message.GossipMessage;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

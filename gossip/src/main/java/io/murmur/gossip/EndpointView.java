@@ -1,6 +1,6 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.message.EndpointState;
+import io.murmur.cluster.message.EndpointState;
 
 /**
  * View of a node, known and believed, for people.

@@ -1,12 +1,12 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.message.EndpointDigest;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.message.GossipMessage.Ack;
-import io.murmur.kernel.message.GossipMessage.Ack2;
-import io.murmur.kernel.message.GossipMessage.Syn;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.GossipCodec;
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.GossipMessage.Ack;
+import io.murmur.cluster.message.GossipMessage.Ack2;
+import io.murmur.cluster.message.GossipMessage.Syn;
+import io.murmur.cluster.wire.GossipCodec;
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;

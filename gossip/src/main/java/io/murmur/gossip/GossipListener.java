@@ -1,7 +1,7 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.message.EndpointAttributes;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.model.NodeId;
 
 /**
  * Listener to what gossip brings. Called on the control loop's thread, after the round or the message that brought the news has been dealt with, so it

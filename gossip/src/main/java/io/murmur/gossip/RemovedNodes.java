@@ -1,6 +1,6 @@
 package io.murmur.gossip;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

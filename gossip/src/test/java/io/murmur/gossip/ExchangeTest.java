@@ -2,13 +2,13 @@ package io.murmur.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.GossipMessage.Ack;
+import io.murmur.cluster.message.GossipMessage.Ack2;
+import io.murmur.cluster.message.GossipMessage.Syn;
+import io.murmur.cluster.wire.GossipCodec;
 import io.murmur.gossip.Stage.Actor;
-import io.murmur.kernel.message.EndpointDigest;
-import io.murmur.kernel.message.GossipMessage.Ack;
-import io.murmur.kernel.message.GossipMessage.Ack2;
-import io.murmur.kernel.message.GossipMessage.Syn;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.GossipCodec;
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

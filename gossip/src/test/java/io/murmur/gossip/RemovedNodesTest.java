@@ -2,7 +2,7 @@ package io.murmur.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import org.junit.jupiter.api.Test;
 
 class RemovedNodesTest {

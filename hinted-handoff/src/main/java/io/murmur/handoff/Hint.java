@@ -1,7 +1,7 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 
 /** A cell kept for a node: where it is on disk, and what must be known of it without reading it. */
 final class Hint {

@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Backoff;
+import io.murmur.cluster.Backoff;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**

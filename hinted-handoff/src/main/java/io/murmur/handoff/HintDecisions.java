@@ -1,9 +1,9 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure;
 
 /** Decisions about one hint: what to do with it, and what to make of the answer. Pure. */
 final class HintDecisions {

@@ -1,14 +1,14 @@
 package io.murmur.handoff;
 
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.handoff.HintDecisions.Fate;
 import io.murmur.handoff.HintDecisions.Step;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

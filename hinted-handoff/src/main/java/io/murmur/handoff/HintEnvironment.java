@@ -1,14 +1,14 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.Liveness;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.RingSource;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 

@@ -1,12 +1,12 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.MalformedException;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.regex.Matcher;

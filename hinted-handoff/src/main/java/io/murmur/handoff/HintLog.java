@@ -1,9 +1,9 @@
 package io.murmur.handoff;
 
+import io.murmur.cluster.Disk;
 import io.murmur.handoff.HintQueue.Standing;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

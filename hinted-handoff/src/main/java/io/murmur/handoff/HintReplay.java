@@ -1,7 +1,7 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Disk;
+import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

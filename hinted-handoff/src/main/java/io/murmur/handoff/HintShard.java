@@ -1,11 +1,11 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Hints;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

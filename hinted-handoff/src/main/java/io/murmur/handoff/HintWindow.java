@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Version;
 
 /**
  * Window in which a hint counts: how old it may be. Purge purge boundaries lie behind the window: a tombstone that is younger is still held by every replica, so whatever a

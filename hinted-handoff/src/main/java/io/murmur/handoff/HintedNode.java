@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -16,7 +16,7 @@
  *   <li>{@link io.murmur.handoff.HintDelivery}: gives a node its hints, or those who own the keys by now.
  *   <li>{@link io.murmur.handoff.HintDecisions} (pure): what to do with a hint, and what to make of an answer.
  *   <li>{@link io.murmur.handoff.HintWindow}, {@link io.murmur.handoff.SendRate}, {@link io.murmur.handoff.Allowance}, {@link
- *       io.murmur.kernel.Backoff}, {@link io.murmur.handoff.Usage} (pure): how old, how fast, how many, when again, how much.
+ *       io.murmur.cluster.Backoff}, {@link io.murmur.handoff.Usage} (pure): how old, how fast, how many, when again, how much.
  *   <li>{@link io.murmur.handoff.PartitionsToRepair}: the partitions that are left to anti-entropy; {@link io.murmur.handoff.DropReason}: why.
  *   <li>{@link io.murmur.handoff.HintStatistics}, {@link io.murmur.handoff.HintedNode}, {@link io.murmur.handoff.HintCounters}: for operators.
  * </ul>

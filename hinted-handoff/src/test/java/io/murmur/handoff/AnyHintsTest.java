@@ -3,10 +3,10 @@ package io.murmur.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.handoff.HintWorld.Said;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
 import io.murmur.simulation.NetworkConditions;
 import java.time.Duration;
 import java.util.ArrayList;

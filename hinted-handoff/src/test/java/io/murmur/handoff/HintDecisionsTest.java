@@ -2,11 +2,11 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.handoff.HintDecisions.Fate;
 import io.murmur.handoff.HintDecisions.Step;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.PeerReply;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import org.junit.jupiter.api.Test;
 
 class HintDecisionsTest {

@@ -2,8 +2,8 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

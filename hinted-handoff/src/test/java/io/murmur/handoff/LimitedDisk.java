@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Disk;
+import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Backoff;
-import io.murmur.kernel.data.Version;
+import io.murmur.cluster.Backoff;
+import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.handoff;
 
-import io.murmur.kernel.Disk;
+import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
 
 /** A disk that says it has so much room, be it true or not. */

@@ -1,12 +1,12 @@
 package io.murmur.node;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Key;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

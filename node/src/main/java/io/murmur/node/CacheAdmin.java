@@ -1,16 +1,16 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Caches;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.CacheChange;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.config.CacheWords;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.murmur.node;
 
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
 import io.murmur.node.memory.BudgetShare;
 import io.murmur.node.security.User;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.Outbox;
 import io.netty.channel.Channel;

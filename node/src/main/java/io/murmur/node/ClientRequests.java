@@ -1,13 +1,13 @@
 package io.murmur.node;
 
+import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Publication;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,14 +1,14 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.cluster.Caches;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.Membership;
 import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.quorum.QuorumSettings;

@@ -1,10 +1,10 @@
 package io.murmur.node;
 
+import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
 import io.murmur.handoff.HintShard;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.EndpointLoad;
+import io.murmur.model.Clock;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.StoreCounters;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.murmur.node;
 
-import io.murmur.kernel.Liveness;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.netty.channel.EventLoop;

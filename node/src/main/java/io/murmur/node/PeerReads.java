@@ -1,9 +1,9 @@
 package io.murmur.node;
 
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 

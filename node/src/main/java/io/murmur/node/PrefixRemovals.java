@@ -1,12 +1,12 @@
 package io.murmur.node;
 
 import io.murmur.engine.Engine;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.KeysCall;
 import io.murmur.quorum.KeysOutcome;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Disk;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.List;

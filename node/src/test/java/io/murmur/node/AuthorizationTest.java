@@ -2,17 +2,17 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.SecretHash;
 import io.murmur.node.security.User;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Origin;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.EntryChange;
 import io.murmur.client.MurmurClient;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.cli.Main;

@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

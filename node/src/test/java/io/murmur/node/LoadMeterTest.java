@@ -3,9 +3,9 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.MurmurClient;
+import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
-import io.murmur.kernel.message.EndpointLoad;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
 import java.io.IOException;

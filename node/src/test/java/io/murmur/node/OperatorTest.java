@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.cli.Main;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Logged;

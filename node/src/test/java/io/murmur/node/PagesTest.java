@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import io.murmur.node.http.Route;
 import io.murmur.node.http.pages.NodePages;
 import io.netty.handler.codec.http.HttpMethod;

@@ -2,15 +2,15 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -3,8 +3,8 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.gossip.LivenessState;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpAccess;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.murmur.node;
 
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
 import java.io.DataInputStream;
 import java.io.EOFException;

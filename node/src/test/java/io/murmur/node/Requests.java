@@ -1,11 +1,11 @@
 package io.murmur.node;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Message;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.TaggedValue;
 import io.murmur.node.redis.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;

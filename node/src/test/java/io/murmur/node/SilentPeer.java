@@ -1,8 +1,8 @@
 package io.murmur.node;
 
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.wire.MessageCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -6,7 +6,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import io.murmur.node.cli.TrainingRun;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Storage.PromiseOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
+import io.murmur.cluster.Storage.PromiseOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.ShardSample.Value;
 import java.time.Duration;
 import java.util.BitSet;

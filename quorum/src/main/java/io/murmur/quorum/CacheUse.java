@@ -7,7 +7,7 @@ package io.murmur.quorum;
  * @param misses keys that were read through it, and not found
  * @param expired those of the misses that found a value whose time to live was over
  * @param entries values that it holds now, about; 0 where the cache has no budget
- * @param bytes of them, as {@link io.murmur.kernel.CacheBudget#bytesOf} counts them
+ * @param bytes of them, as {@link io.murmur.model.CacheBudget#bytesOf} counts them
  * @param evicted values that it has evicted, on all their owners, about
  * @param evictedAgeMillis how old those were that were evicted last: so long a value stays that nobody reads; 0 when none was
  * @param forecast what another budget would change

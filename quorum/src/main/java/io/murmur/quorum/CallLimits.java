@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
-import io.murmur.kernel.data.TaggedValue;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.TaggedValue;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.HybridClock;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Origin;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Clock;
+import io.murmur.model.HybridClock;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Origin;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

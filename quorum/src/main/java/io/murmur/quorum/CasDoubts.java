@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
 import io.murmur.quorum.CasCall.Applied;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

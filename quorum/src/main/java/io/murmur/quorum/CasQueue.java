@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.message.PeerRequest;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Origin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

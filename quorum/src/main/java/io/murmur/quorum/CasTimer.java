@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Key;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.feed.FollowerGroup;
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.feed.FollowerGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Caches;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply.Failed;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientReply.Written;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply.Failed;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.Failure;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

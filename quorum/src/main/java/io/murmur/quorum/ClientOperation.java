@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.Failure;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;

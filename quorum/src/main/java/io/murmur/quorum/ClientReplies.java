@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.Trace;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.TraceRecorder.Caller;
 import java.util.function.Consumer;
 

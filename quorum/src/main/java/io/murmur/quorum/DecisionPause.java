@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.TaggedValue;
-import io.murmur.kernel.message.PeerRequest;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TaggedValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

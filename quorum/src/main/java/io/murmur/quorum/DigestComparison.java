@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Network;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.DigestsCompared;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

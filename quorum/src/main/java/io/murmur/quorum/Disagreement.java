@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Cell;
+import io.murmur.protocol.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**

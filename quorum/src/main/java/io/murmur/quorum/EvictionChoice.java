@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.data.ReservedKey;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.ReservedKey;
 import io.murmur.quorum.ShardSample.Value;
 import java.util.Comparator;
 import java.util.List;

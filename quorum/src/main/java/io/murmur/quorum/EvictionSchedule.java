@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;

@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Uses;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.ShardSample.Value;
 import java.time.Duration;
 import java.util.BitSet;

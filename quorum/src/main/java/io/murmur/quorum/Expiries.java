@@ -1,15 +1,15 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.KeyEvent;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Storage;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.Level;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

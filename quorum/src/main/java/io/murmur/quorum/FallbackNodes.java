@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

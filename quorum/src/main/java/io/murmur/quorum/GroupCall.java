@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

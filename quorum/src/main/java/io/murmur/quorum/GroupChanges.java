@@ -1,10 +1,10 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.GroupSteps.Fate;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.Version;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

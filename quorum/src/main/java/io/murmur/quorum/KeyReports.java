@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.TrackingMessage.Held;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.TrackingMessage.Held;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

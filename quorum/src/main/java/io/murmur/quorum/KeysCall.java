@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param firstSlot of a partition of the shard that is asked
  * @param lastSlot of the same partition
  * @param after only what is behind this key; null for all
- * @param most about so many, and at most {@link io.murmur.kernel.message.SyncRequest#MAX_HEADS}; those that hold no value any more count
+ * @param most about so many, and at most {@link io.murmur.cluster.message.SyncRequest#MAX_HEADS}; those that hold no value any more count
  * @param level so many owners are asked as a read at this level asks; null for the cache's own
  * @param deadlineNanos on the monotonic clock
- * @param changedSinceMillis as of a {@link io.murmur.kernel.message.ClientRequest.GetKeys}
+ * @param changedSinceMillis as of a {@link io.murmur.protocol.ClientRequest.GetKeys}
  */
 public record KeysCall(
         String cache,

@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

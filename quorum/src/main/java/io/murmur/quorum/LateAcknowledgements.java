@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.Trace.Ask;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Trace.Ask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.Trace.Ask;
-import io.murmur.kernel.message.Trace.Reason;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
 import io.murmur.quorum.TraceRecorder.Caller;
 import java.time.Duration;
 import java.util.ArrayList;

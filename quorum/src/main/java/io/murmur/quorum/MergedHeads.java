@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.SyncReply.Head;
-import io.murmur.kernel.message.SyncReply.HeadsAre;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncReply.HeadsAre;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -58,7 +58,7 @@ record MergedHeads(
                 .orElse(null);
     }
 
-    /** As {@link io.murmur.kernel.data.Cell#merge}: of two of one version a tombstone. */
+    /** As {@link io.murmur.model.Cell#merge}: of two of one version a tombstone. */
     private static Head greater(Head a, Head b) {
         int byVersion = a.version().compareTo(b.version());
         return byVersion > 0 || (byVersion == 0 && a.liveUntilMillis() <= b.liveUntilMillis()) ? a : b;

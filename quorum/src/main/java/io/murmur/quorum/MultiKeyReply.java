@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Failed;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Failed;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.TraceRecorder.Caller;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.Failure;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

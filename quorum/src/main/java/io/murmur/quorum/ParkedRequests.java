@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Trace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

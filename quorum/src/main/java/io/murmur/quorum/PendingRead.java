@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.Trace.Ask;
-import io.murmur.kernel.message.Trace.Reason;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Cell;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Trace.Ask;
+import io.murmur.protocol.Trace.Reason;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

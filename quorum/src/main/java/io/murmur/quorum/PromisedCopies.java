@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

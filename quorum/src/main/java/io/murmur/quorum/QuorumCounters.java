@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Hints;
-import io.murmur.kernel.Liveness;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.RingSource;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 
 /**
  * Rule that a level makes for each of a plan's lists of owners: so many in all, and so many in each region. Pure.

@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Limits;
+import io.murmur.cluster.Caches;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.message.PeerReply;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

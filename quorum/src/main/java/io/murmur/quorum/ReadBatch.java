@@ -1,15 +1,15 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.DigestsCompared;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Trace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

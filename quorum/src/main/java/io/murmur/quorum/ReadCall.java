@@ -1,15 +1,15 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply.Failed;
-import io.murmur.kernel.message.ClientReply.Value;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.Trace.Reason;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply.Failed;
+import io.murmur.protocol.ClientReply.Value;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Trace.Reason;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class ReadCall {
 
     /** Whether all owners are compared once it has been answered. */
     final boolean isSampled;
-    /** See {@link io.murmur.kernel.message.ClientRequest.GetAll#isUse}. */
+    /** See {@link io.murmur.protocol.ClientRequest.GetAll#isUse}. */
     final boolean isUse;
 
     ReadCall(Coordinator coordinator, TraceRecorder track, ReplicaPlan placement, boolean isSampled, boolean isUse) {

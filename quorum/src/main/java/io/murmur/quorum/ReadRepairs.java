@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Origin;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.Origin;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * over the places, and so are the regions.
  *
  * <p>While the partition moves, its next owners have places as well, and there are two {@link #lists}, in each of which a level must be
- * met (joint consensus, see {@link io.murmur.kernel.ring.RingSteps}). Who stays an owner has one place and is in both.
+ * met (joint consensus, see {@link io.murmur.model.ring.RingSteps}). Who stays an owner has one place and is in both.
  */
 final class ReplicaPlan {
 

@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Caches;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.Trace.Reason;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Trace.Reason;
 import java.util.function.Consumer;
 
 /** Requests of calls to owners and to those who stand in for them, and hints for owners that are away; each is noted in the call's track. */

@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

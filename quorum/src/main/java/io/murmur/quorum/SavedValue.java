@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TaggedValue;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply.Failed;
-import io.murmur.kernel.message.ClientReply.Written;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply.Failed;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**

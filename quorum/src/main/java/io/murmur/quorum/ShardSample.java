@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.PeerRequest;
+import io.murmur.cluster.Caches;
+import io.murmur.cluster.Uses;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import java.util.Arrays;
 
 /**

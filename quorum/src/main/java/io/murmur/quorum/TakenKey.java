@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /** Key that a change of several keys may have taken, as one sees it who waits to change this one alone. */

@@ -1,13 +1,13 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.WritesStored;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply.Written;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.WritesStored;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

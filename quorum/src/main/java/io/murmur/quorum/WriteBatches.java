@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.HybridClock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.message.Trace;
+import io.murmur.model.Cell;
+import io.murmur.model.HybridClock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.protocol.Origin;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.TraceRecorder.Caller;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.Trace.Reason;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Trace.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**

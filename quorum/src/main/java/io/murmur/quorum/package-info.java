@@ -46,7 +46,7 @@
  * </ul>
  *
  * <p><b>While the ring changes</b> a partition goes through phases: owners; owners and next owners; the next owners as owners. The kernel's
- * {@link io.murmur.kernel.ring.RingSteps} says why operations of neighbouring phases meet and when the next phase may come. What it asks of
+ * {@link io.murmur.model.ring.RingSteps} says why operations of neighbouring phases meet and when the next phase may come. What it asks of
  * this package is kept in three places. A {@code QuorumRule} is met in both lists of a {@code ReplicaPlan}, by reads, writes and repairs
  * alike. A {@code Replica} serves only requests of the phase it knows: older ones it refuses, newer ones are parked until it has the ring.
  * And what counts for a call are answers to one round of requests, all of one phase: when the phase changes under a call, it begins

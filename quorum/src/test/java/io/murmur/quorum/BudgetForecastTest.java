@@ -3,10 +3,10 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -5,10 +5,10 @@ import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.HybridClock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Clock;
+import io.murmur.model.HybridClock;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

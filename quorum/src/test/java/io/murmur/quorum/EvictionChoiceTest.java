@@ -2,9 +2,9 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheBudget.Eviction;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.CacheBudget.Eviction;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.quorum.ShardSample.Value;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,10 +2,10 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.Version;
 import io.murmur.quorum.ChangeFunction.Step;
 import io.murmur.quorum.GroupSteps.Fate;
 import java.util.LinkedHashMap;

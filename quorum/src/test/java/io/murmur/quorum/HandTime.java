@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;

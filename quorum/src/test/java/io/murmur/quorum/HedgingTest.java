@@ -7,13 +7,13 @@ import static io.murmur.quorum.Bench.WALL_MILLIS;
 import static io.murmur.quorum.Bench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.PeerRequest.Read;
-import io.murmur.kernel.message.PeerRequest.ReadDigest;
-import io.murmur.kernel.message.PeerRequest.Write;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PeerRequest.Read;
+import io.murmur.cluster.message.PeerRequest.ReadDigest;
+import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Cell;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

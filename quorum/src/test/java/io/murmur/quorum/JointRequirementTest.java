@@ -3,10 +3,10 @@ package io.murmur.quorum;
 import static io.murmur.quorum.Layouts.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

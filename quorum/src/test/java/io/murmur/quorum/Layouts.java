@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingPlanner;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.Transition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

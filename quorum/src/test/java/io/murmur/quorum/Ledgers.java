@@ -2,12 +2,12 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -124,7 +124,7 @@ final class Ledgers extends FaultyNodes {
                         call.isRead()
                                 ? cell
                                 : new Cell.Live(
-                                        new io.murmur.kernel.data.Version(1, Bench.SELF),
+                                        new io.murmur.model.Version(1, Bench.SELF),
                                         Cell.NEVER,
                                         with(words(cell), call.word)));
             }

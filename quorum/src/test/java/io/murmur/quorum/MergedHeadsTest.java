@@ -2,13 +2,13 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.SyncReply.Head;
-import io.murmur.kernel.message.SyncReply.HeadsAre;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncReply.HeadsAre;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

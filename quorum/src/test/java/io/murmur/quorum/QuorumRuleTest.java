@@ -2,8 +2,8 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static io.murmur.quorum.Layouts.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 

@@ -4,10 +4,10 @@ import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.PeerRequest.Write;
+import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

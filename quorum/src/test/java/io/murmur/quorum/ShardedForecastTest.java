@@ -2,12 +2,12 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -8,15 +8,15 @@ import static io.murmur.quorum.Bench.WALL_MILLIS;
 import static io.murmur.quorum.Bench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerReply.HintStored;
-import io.murmur.kernel.message.PeerReply.Refused;
-import io.murmur.kernel.message.PeerRequest.Hint;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.HintStored;
+import io.murmur.cluster.message.PeerReply.Refused;
+import io.murmur.cluster.message.PeerRequest.Hint;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import org.junit.jupiter.api.Test;
 
 /** What a node that is no owner answers to a coordinator that asks it to stand in for one. */

@@ -7,16 +7,16 @@ import static io.murmur.quorum.Bench.THIRD;
 import static io.murmur.quorum.Bench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply.Written;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest.Write;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Cell;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

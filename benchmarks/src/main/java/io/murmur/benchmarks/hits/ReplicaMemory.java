@@ -1,13 +1,13 @@
 package io.murmur.benchmarks.hits;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.StoreSettings;

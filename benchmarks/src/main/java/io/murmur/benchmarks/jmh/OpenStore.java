@@ -1,15 +1,15 @@
 package io.murmur.benchmarks.jmh;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.StoreSettings;

@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.jmh;
 
-import io.murmur.kernel.Durability;
+import io.murmur.model.Durability;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.peers;
 
 import io.murmur.benchmarks.peers.Contender.Client;
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Clock;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.SystemClock;
 import java.io.IOException;

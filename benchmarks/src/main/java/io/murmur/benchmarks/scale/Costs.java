@@ -1,10 +1,10 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingSteps;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
 
 /** Messages in bytes: whole frames, as the codec writes them, and nothing of TCP or TLS. */

@@ -1,14 +1,14 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingSteps;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

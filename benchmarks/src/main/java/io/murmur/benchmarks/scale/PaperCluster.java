@@ -1,9 +1,9 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;

@@ -1,9 +1,9 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.RingCodec;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.wire.RingCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
 
 /**

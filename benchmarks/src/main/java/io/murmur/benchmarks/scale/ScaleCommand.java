@@ -2,7 +2,7 @@ package io.murmur.benchmarks.scale;
 
 import io.murmur.benchmarks.ResultOptions;
 import io.murmur.benchmarks.Results;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.scale;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -47,10 +47,10 @@ class WorkTest {
 
     @ParameterizedTest
     @CsvSource({
-        "io.murmur.kernel.wire.MessageCodec, CODEC",
+        "io.murmur.protocol.wire.MessageCodec, CODEC",
         "io.murmur.node.redis.RequestDecoder, CODEC",
         "io.murmur.node.redis.command.StringCommands, COMMANDS",
-        "io.murmur.kernel.data.Key, SHARED_TYPES",
+        "io.murmur.model.Key, SHARED_TYPES",
         "io.murmur.transport.FrameDecoder, CODEC",
         "io.murmur.transport.Outbox, TRANSPORT",
         "io.murmur.client.Router, CLIENT",

@@ -2,7 +2,7 @@ package io.murmur.benchmarks.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -2,10 +2,10 @@ package io.murmur.benchmarks.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingSteps;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingSteps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.murmur.benchmarks.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.murmur.benchmarks.scale;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

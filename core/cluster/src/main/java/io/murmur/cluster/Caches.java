@@ -1,6 +1,9 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,7 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
 /**
  * End of this node, at once: what it believes of its own disk is no longer true (invariant 8). Never returns to the failed work; nothing

@@ -1,6 +1,6 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 
 /**
  * Belief about who is alive. A belief, not a fact: requests to a live node may fail and a dead one may have just returned; only

@@ -1,7 +1,7 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 
 /**
  * Messages to other nodes (and, for replies, to clients).

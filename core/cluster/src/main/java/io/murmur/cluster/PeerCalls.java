@@ -1,8 +1,8 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.WritesStored;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

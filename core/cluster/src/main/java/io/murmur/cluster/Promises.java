@@ -1,7 +1,7 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import java.util.function.Consumer;
 
 /**

@@ -1,7 +1,7 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
 
 /**
  * Purge boundaries of a replica: the times up to which it has forgotten tombstones and expired cells: each slot's purge boundary (invariant 5). A tombstone, or an expired value, that is past

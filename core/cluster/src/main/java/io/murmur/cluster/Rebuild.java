@@ -1,8 +1,8 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 
 /**
  * The ring as a shard sees it: an immutable snapshot that may change between any two calls. What it returns is kept on this node's disk,

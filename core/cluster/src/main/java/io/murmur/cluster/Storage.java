@@ -1,7 +1,8 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Reads keep the order of arrival.</b> A read sees every write of its key that was called before it, unless that write was refused. It
  * waits for those that are not durable yet.
  *
- * <p><b>A clear is a cell, too.</b> From the moment at which a {@link io.murmur.kernel.data.ClearMark} is seen, no cell that it covers is there
+ * <p><b>A clear is a cell, too.</b> From the moment at which a {@link io.murmur.model.ClearMark} is seen, no cell that it covers is there
  * any more: neither for reads and scans nor for writes. What is read of such a key is a tombstone of the mark's version.
  *
  * <p>All calls and all callbacks are on the owning shard's thread; a callback may come before the call returns. Nothing blocks.

@@ -1,6 +1,6 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

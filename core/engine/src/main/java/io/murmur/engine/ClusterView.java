@@ -2,10 +2,10 @@ package io.murmur.engine;
 
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
 import io.murmur.membership.BootstrapProgress;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.murmur.engine;
 
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingSteps;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.Transition;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package io.murmur.engine;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.Liveness;
-import io.murmur.kernel.Loop;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.Network;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;

@@ -1,16 +1,16 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.SyncShard;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Liveness;
-import io.murmur.kernel.Loop;
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
 import io.murmur.quorum.CacheUse;
 import io.murmur.quorum.CasOutcome;
 import io.murmur.quorum.GroupFunction;

@@ -1,14 +1,14 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.GossipMessage;
 import io.murmur.gossip.Gossiper;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.message.GossipMessage;
-import io.murmur.kernel.message.IdentityClaim;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
 import io.murmur.membership.IdentityJudge;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.IdentityClaim;
 import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.murmur.engine;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.Hints;
-import io.murmur.kernel.RingSource;
-import io.murmur.kernel.Storage;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
 import io.murmur.membership.PartitionSyncs;
 
 /** Places between the parts of an {@link Engine} where tests look on and plant mistakes; nothing is there otherwise. */

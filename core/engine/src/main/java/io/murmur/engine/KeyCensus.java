@@ -1,9 +1,9 @@
 package io.murmur.engine;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.ShardSample;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmur.engine;
 
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

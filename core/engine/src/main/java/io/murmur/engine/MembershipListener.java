@@ -1,6 +1,6 @@
 package io.murmur.engine;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 
 /** Listener of what a node learns of its place in the cluster. Told on the control thread. */
 public interface MembershipListener {

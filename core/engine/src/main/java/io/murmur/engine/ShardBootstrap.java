@@ -1,7 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.BootstrapTask;
-import io.murmur.kernel.Loop;
+import io.murmur.cluster.Loop;
 import io.murmur.membership.PartitionSyncs;
 import org.jspecify.annotations.Nullable;
 

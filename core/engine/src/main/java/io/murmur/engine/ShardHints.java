@@ -1,14 +1,14 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.RepairListener;
+import io.murmur.cluster.Hints;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.handoff.HintSettings;
 import io.murmur.handoff.HintShard;
-import io.murmur.kernel.Hints;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,17 +2,17 @@ package io.murmur.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
-import io.murmur.kernel.message.EndpointAttributes;
-import io.murmur.kernel.message.EndpointDigest;
-import io.murmur.kernel.message.EndpointLoad;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.message.EndpointStatus;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.model.ring.RingChange;
 import org.jspecify.annotations.Nullable;
 
 /**

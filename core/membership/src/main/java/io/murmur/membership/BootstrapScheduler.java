@@ -1,12 +1,12 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingSteps;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.Transition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.message.EndpointState;
-import io.murmur.kernel.message.GossipMessage.Ping;
-import io.murmur.kernel.message.GossipMessage.Pong;
-import io.murmur.kernel.message.IdentityClaim;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.GossipMessage.Ping;
+import io.murmur.cluster.message.GossipMessage.Pong;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.IdentityClaim;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

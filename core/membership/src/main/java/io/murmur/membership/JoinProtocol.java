@@ -1,10 +1,10 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.cluster.Timers;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;

@@ -3,7 +3,7 @@ package io.murmur.membership;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Port by which a node catches up with a partition it is to own: it reads enough of the owners ({@link io.murmur.kernel.ring.RingSteps}). */
+/** Port by which a node catches up with a partition it is to own: it reads enough of the owners ({@link io.murmur.model.ring.RingSteps}). */
 public interface PartitionSyncs {
 
     /**

@@ -1,6 +1,6 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 
 /** Member that has this node's name and address, and what is known of it: whether it is this node, as it was before its data was lost. */
 @FunctionalInterface

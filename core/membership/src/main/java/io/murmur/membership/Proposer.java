@@ -1,12 +1,12 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Network;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingSteps;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingSteps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

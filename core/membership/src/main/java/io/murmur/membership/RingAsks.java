@@ -1,9 +1,9 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Network;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

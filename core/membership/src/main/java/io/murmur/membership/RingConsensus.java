@@ -1,13 +1,13 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Network;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.CacheChange;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>The idea.</b> The ring of epoch e + 1 is one decision of Paxos (Lamport, "Paxos Made Simple", 2001), and its acceptors are the
  * voters named in the ring of epoch e. Whoever wants a change reads the newest ring, applies a step of {@link
- * io.murmur.kernel.ring.RingSteps} and has the voters accept the result: a register that is changed by compare and swap, as in CASPaxos
+ * io.murmur.model.ring.RingSteps} and has the voters accept the result: a register that is changed by compare and swap, as in CASPaxos
  * (Rystsov 2018), which needs neither a log nor a leader. There, changing the acceptors takes care and extra steps; here each epoch has a
  * decision of its own, whose acceptors are fixed by the decision before, so that a change of voters is a change like any other. A voter
  * that does not know the ring before cannot tell whether it may vote: it says that it is {@code Behind}, is told, and votes.

@@ -1,11 +1,11 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.MalformedException;
-import io.murmur.kernel.wire.RingCodec;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.RingCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,7 @@ public interface RingStore {
      * Replaces what is kept under this name. Never blocks.
      *
      * <p>What is kept becomes durable in the order of the calls, whatever the names. What cannot be kept stops the node ({@link
-     * io.murmur.kernel.Fatal}).
+     * io.murmur.cluster.Fatal}).
      *
      * @param kept runs on the control loop's thread, after this call has returned, once no crash can take the content back
      */

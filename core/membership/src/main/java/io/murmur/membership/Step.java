@@ -1,13 +1,13 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.ring.CacheChange;
-import io.murmur.kernel.ring.CacheSteps;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingSteps;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.CacheSteps;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.Transition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

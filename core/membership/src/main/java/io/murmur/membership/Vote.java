@@ -1,7 +1,7 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**

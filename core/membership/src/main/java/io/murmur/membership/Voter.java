@@ -1,9 +1,9 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.Network;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * The ring, agreed without a leader, and changed while it is used. What a next ring may be is the kernel's ({@link
- * io.murmur.kernel.ring.RingSteps}); here is how nodes come to agree on it, and what they do while it changes. All of it is on the control
+ * io.murmur.model.ring.RingSteps}); here is how nodes come to agree on it, and what they do while it changes. All of it is on the control
  * loop's thread.
  *
  * <p>In reading order:

@@ -2,10 +2,10 @@ package io.murmur.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;

@@ -2,13 +2,13 @@ package io.murmur.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingPlanner;
-import io.murmur.kernel.ring.RingSteps;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

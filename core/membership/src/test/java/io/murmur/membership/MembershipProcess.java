@@ -1,10 +1,10 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,8 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import io.murmur.simulation.NodeEnvironment;
 import java.io.IOException;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.murmur.membership;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.ring.CacheChange;
-import io.murmur.kernel.ring.CacheSteps;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingSteps;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.CacheSteps;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.Transition;
 import io.murmur.simulation.Violation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

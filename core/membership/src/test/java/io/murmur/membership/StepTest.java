@@ -2,12 +2,12 @@ package io.murmur.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingPlanner;
-import io.murmur.kernel.ring.RingSteps;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,4 @@
-package io.murmur.kernel;
-
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+package io.murmur.model;
 
 /**
  * Budget of a cache: how much of it each node may hold, and what happens past that. What counts is what can be read: values that have neither

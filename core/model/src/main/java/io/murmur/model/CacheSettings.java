@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 import java.time.Duration;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

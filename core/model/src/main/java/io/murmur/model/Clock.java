@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 /**
  * The time, as one node sees it. The two readings are unrelated: one measures, the other names moments.

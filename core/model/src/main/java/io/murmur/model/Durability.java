@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 /** Moment from which a replica may acknowledge a write; a setting of each cache. */
 public enum Durability {

@@ -1,7 +1,5 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
 
 /**

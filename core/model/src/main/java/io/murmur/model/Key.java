@@ -1,8 +1,5 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.ring.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

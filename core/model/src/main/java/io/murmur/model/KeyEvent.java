@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,4 +1,4 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

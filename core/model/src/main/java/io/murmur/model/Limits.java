@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 /**
  * Bounds on what a caller may store.

@@ -1,4 +1,4 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.murmur.kernel.ring;
+package io.murmur.model;
 
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
-import io.murmur.kernel.ring.Slots;
 import java.nio.charset.StandardCharsets;
 
 /** Key of a cache under which the cluster keeps something for itself. It is a key like any other, but that no list of keys has it. */

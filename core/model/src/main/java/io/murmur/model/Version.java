@@ -1,6 +1,4 @@
-package io.murmur.kernel.data;
-
-import io.murmur.kernel.ring.NodeId;
+package io.murmur.model;
 
 /**
  * Version of a cell: when and by whom it was written: a hybrid logical clock reading (Kulkarni 2014), and the coordinator's id as the tie-break. A

@@ -1,10 +1,9 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell.Live;
-import io.murmur.kernel.data.Cell.Tombstone;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell.Live;
+import io.murmur.model.Cell.Tombstone;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;

@@ -1,11 +1,10 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Slots;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import org.junit.jupiter.api.Test;
 
 class ClearMarkTest {

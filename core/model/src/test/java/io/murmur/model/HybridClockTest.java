@@ -1,9 +1,7 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.SettableClock;
-import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

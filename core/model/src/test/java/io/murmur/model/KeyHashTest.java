@@ -1,4 +1,4 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package io.murmur.kernel.data;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

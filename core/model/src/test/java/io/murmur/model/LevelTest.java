@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

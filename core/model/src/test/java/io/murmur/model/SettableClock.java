@@ -1,4 +1,4 @@
-package io.murmur.kernel;
+package io.murmur.model;
 
 /** A clock that stands still until it is set. */
 public final class SettableClock implements Clock {

@@ -1,4 +1,4 @@
-package io.murmur.kernel.ring;
+package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

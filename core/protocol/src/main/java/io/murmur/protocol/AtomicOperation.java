@@ -1,4 +1,4 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
 /**
  * Atomic operation on one key: it finds what the key holds and leaves what follows from that, at one moment, whatever else

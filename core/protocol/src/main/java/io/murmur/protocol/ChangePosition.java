@@ -1,12 +1,12 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
-import io.murmur.kernel.message.ClientReply.ChangedKeys;
-import io.murmur.kernel.message.ClientReply.Keys;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Marker;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ClientReply.ChangedKeys;
+import io.murmur.protocol.ClientReply.Keys;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;

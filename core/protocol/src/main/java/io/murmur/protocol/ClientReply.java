@@ -1,10 +1,10 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ public sealed interface ClientReply extends Message.Reply {
      * @param acknowledged owners that had acknowledged when the level was reached, and stand-ins that were counted in the place of others
      * @param required owners the level asked for
      * @param standIns of those acknowledged, the stand-ins: they hold the write for owners that are away, and reads do not see it there.
-     *     None, unless the call was sloppy or at {@link io.murmur.kernel.Level#ANY}.
+     *     None, unless the call was sloppy or at {@link io.murmur.model.Level#ANY}.
      */
     record Written(Version version, int acknowledged, int required, int standIns) implements Result {}
 
@@ -95,7 +95,7 @@ public sealed interface ClientReply extends Message.Reply {
      * @param number of the last change that is told here, for the next request
      * @param toldUntilMillis who goes on with another journal has missed nothing that was written before, in milliseconds since the Unix epoch
      * @param isWhole false when this journal does not know what has changed since the place that was asked for: then it begins here, and there are no keys
-     * @param keys each perhaps more than once; a {@link io.murmur.kernel.data.ClearMark}'s when the cache was cleared
+     * @param keys each perhaps more than once; a {@link io.murmur.model.ClearMark}'s when the cache was cleared
      * @param values one for each key: what a read at QUORUM has found since the request came; empty where the key is still to be read
      */
     record ChangedKeys(

@@ -1,7 +1,7 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -222,8 +222,8 @@ public sealed interface ClientRequest extends Message.Request {
      * @param after only keys of it that are behind this one; null for all
      * @param most about so many, at least 1
      * @param changedSinceMillis 0 for all keys that hold a value; else only those that were written, deleted or have expired since then, in milliseconds since the
-     *     Unix epoch, whether they hold a value or not, and a {@link io.murmur.kernel.data.ClearMark}'s when the cache was cleared since then; only
-     *     {@link io.murmur.kernel.data.ClearMark#ofForgottenDeletions} when it is so long ago that deletions may have been forgotten
+     *     Unix epoch, whether they hold a value or not, and a {@link io.murmur.model.ClearMark}'s when the cache was cleared since then; only
+     *     {@link io.murmur.model.ClearMark#ofForgottenDeletions} when it is so long ago that deletions may have been forgotten
      */
     record GetKeys(
             long id,
@@ -258,7 +258,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param journal as the last answer had it; 0 to begin with
      * @param number as the last answer had it; 0 to begin with
      * @param most so many keys, 1 to {@link #MAX_BATCH}
-     * @param shares whose keys are wanted, a bit for each ({@link io.murmur.kernel.feed.FollowerGroup#shareOf})
+     * @param shares whose keys are wanted, a bit for each ({@link io.murmur.protocol.feed.FollowerGroup#shareOf})
      * @param refusesEviction whether it fails as a bad request when the cache may evict values that never expire
      */
     record GetChanges(

@@ -1,4 +1,4 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
 /** Credentials that a client shows to be let in. Secret: no text made of it holds more than the user's name. */
 public sealed interface Credentials {

@@ -1,4 +1,4 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.ring.ClusterId;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /**

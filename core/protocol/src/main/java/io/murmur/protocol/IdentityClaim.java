@@ -1,6 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.ring.ClusterId;
+import io.murmur.model.ring.ClusterId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

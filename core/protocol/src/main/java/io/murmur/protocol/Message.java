@@ -1,4 +1,17 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
+
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.WritesStored;
 
 /**
  * Message between nodes, or between a client and a node. A reply carries the id of its request; ids are chosen by the sender of the request and unique among its
@@ -16,12 +29,12 @@ public sealed interface Message
 
         /**
          * The epoch the sender routed by: of a client's request that of its ring; between nodes, the epoch {@link
-         * io.murmur.kernel.ring.Ring#since since} which the partition has been as the sender sees it.
+         * io.murmur.model.ring.Ring#since since} which the partition has been as the sender sees it.
          */
         long epoch();
 
         /**
-         * When the sender stops waiting, on this process's {@link io.murmur.kernel.Clock#monotonicNanos()}. The wire carries what is left
+         * When the sender stops waiting, on this process's {@link io.murmur.model.Clock#monotonicNanos()}. The wire carries what is left
          * of it, so that no two clocks are ever compared. Work that is past it is dropped, not done.
          */
         long deadlineNanos();

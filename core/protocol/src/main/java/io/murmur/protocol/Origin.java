@@ -1,6 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Version;
 
 /**
  * Origin of a write: what tells it from all others, so that it takes effect once, however often and by way of whichever nodes it is sent.

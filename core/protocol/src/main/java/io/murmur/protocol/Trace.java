@@ -1,8 +1,8 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,15 @@
-package io.murmur.kernel.message;
+package io.murmur.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ChangePosition.Restart;
-import io.murmur.kernel.message.ChangePosition.Step;
-import io.murmur.kernel.message.ClientReply.ChangedKeys;
-import io.murmur.kernel.message.ClientReply.Keys;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ChangePosition.Restart;
+import io.murmur.protocol.ChangePosition.Step;
+import io.murmur.protocol.ClientReply.ChangedKeys;
+import io.murmur.protocol.ClientReply.Keys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

@@ -1,9 +1,9 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.Storage.StorageFault;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.KeyHash;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
+import io.murmur.cluster.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
+import io.murmur.cluster.Storage.Entry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

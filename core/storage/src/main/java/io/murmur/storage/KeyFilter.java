@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 
 /** Filter that tells of most keys that a table does not have them. */
 interface KeyFilter {

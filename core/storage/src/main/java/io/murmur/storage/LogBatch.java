@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage.PromiseOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.Storage.PromiseOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.MalformedException;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * before it was written, and each segment how long the one before it was. A broken record before that mark had been synced, so it is
  * damage: acknowledged data is lost.
  *
- * <p>Of promises ({@link io.murmur.kernel.Storage#promise}) only the greatest timestamp counts, and it outlives the segment it is in: each
+ * <p>Of promises ({@link io.murmur.cluster.Storage#promise}) only the greatest timestamp counts, and it outlives the segment it is in: each
  * segment's header has the greatest of all before.
  */
 final class LogFormat {

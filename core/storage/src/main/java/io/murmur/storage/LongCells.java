@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.MalformedException;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;

@@ -1,10 +1,10 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Iterators;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Iterators;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

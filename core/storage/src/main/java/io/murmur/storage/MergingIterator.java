@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Each shard notes its purge boundaries, and lets the writes settle that were called before.
  *   <li>The log begins a new segment. What is logged from then on was judged by the noted purge boundaries, or taken from another
- *       owner, however old ({@link io.murmur.kernel.Rebuild#write}). What is in memory of before is flushed.
+ *       owner, however old ({@link io.murmur.cluster.Rebuild#write}). What is in memory of before is flushed.
  *   <li>Once all segments before are deleted, which is when all of their writes are in tables, the noted purge boundaries count.
  * </ol>
  *

@@ -1,13 +1,13 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Rebuild;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Clock;
+import io.murmur.model.Slots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Uses;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

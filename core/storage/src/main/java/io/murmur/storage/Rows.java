@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Uses;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Iterators;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage.PromiseOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.PromiseOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;

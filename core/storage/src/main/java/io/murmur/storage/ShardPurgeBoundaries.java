@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.model.Cell;
+import io.murmur.model.Slots;
 import java.util.function.IntPredicate;
 
 /**

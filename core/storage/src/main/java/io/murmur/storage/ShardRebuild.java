@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Rebuild;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

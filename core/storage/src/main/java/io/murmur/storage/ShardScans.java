@@ -1,9 +1,9 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,7 +34,7 @@ final class ShardScans {
         }
     }
 
-    /** Scans some slots, as {@link io.murmur.kernel.Storage#scan} has it. */
+    /** Scans some slots, as {@link io.murmur.cluster.Storage#scan} has it. */
     void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
         if (firstSlot < 0 || lastSlot >= Slots.COUNT || firstSlot > lastSlot || limit < 1) {
             throw new IllegalArgumentException("scan of slots " + firstSlot + ".." + lastSlot + ", limit " + limit);

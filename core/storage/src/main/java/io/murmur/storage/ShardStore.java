@@ -1,15 +1,15 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Rebuild;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Rebuild;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Uses;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.model.Slots;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

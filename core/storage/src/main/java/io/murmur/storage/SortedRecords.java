@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;

@@ -1,9 +1,9 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.cluster.Disk;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

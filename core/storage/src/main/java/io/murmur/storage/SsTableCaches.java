@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

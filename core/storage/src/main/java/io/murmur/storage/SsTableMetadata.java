@@ -2,8 +2,8 @@ package io.murmur.storage;
 
 import com.google.common.hash.BloomFilter;
 import com.google.common.hash.PrimitiveSink;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Disk;
+import io.murmur.model.Key;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

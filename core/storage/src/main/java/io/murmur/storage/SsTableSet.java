@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
+import io.murmur.model.Slots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
 import org.mapdb.DB;
 import org.mapdb.DBException;

@@ -12,7 +12,7 @@ import java.util.function.IntUnaryOperator;
  * @param rowCacheBytes memory for recently used cells, over all shards
  * @param logSegmentBytes a log segment of this size is followed by a new one
  * @param maxLogSegments past so many segments the oldest memtables are flushed, however small, to let segments go
- * @param syncInterval how often the log is synced for caches with {@link io.murmur.kernel.Durability#INTERVAL}
+ * @param syncInterval how often the log is synced for caches with {@link io.murmur.model.Durability#INTERVAL}
  * @param maxPendingBytes of writes that wait for the log, for each shard; past it writes are refused
  * @param freeDiskFloor writes are refused while less than this share of the disk is free
  * @param purgeInterval how long after a purge boundary was raised its dead cells may go at the earliest; each time, all memtables are flushed

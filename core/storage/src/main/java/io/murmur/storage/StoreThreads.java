@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Timers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.data.Cell;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.model.Cell;
 import java.util.function.IntToLongFunction;
 
 /**

@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.CellObserver;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /**

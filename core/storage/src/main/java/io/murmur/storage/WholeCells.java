@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
 import com.google.common.collect.Lists;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.Uses;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Disk;
+import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,10 +5,10 @@ import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.Storage.WriteOutcome;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Durability;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.FileDescriptor;

@@ -4,9 +4,9 @@ import static io.murmur.storage.StorageContract.key;
 import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,11 +3,11 @@ package io.murmur.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.CellCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

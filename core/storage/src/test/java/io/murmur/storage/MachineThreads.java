@@ -1,7 +1,7 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

@@ -2,11 +2,11 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

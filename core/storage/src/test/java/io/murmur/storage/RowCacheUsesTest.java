@@ -2,15 +2,15 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Uses;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

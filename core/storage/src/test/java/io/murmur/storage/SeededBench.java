@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage;
+import io.murmur.cluster.Storage;
 import io.murmur.simulation.SimulatedDisk;
 import java.io.IOException;
 import java.util.Random;

@@ -1,13 +1,13 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.simulation.SimulatedDisk;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Loop;
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

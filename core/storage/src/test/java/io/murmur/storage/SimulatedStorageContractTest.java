@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedStorage;
 import java.io.IOException;

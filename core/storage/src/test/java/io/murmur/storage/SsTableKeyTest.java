@@ -2,7 +2,7 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

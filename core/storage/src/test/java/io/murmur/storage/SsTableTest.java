@@ -3,7 +3,7 @@ package io.murmur.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.Storage.StorageFault;
+import io.murmur.cluster.Storage.StorageFault;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;

@@ -2,17 +2,17 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.PromiseOutcome;
-import io.murmur.kernel.Storage.ReadOutcome;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.WriteOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.PromiseOutcome;
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Fatal;
+import io.murmur.cluster.Fatal;
 import java.time.Duration;
 
 /** Settings so small that a few hundred writes flush, merge, and end log segments. */

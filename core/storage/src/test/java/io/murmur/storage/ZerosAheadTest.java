@@ -2,13 +2,13 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.murmur.transport;
 
-import io.murmur.kernel.message.GossipMessage;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

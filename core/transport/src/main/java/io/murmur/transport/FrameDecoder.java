@@ -1,7 +1,7 @@
 package io.murmur.transport;
 
-import io.murmur.kernel.wire.MalformedException;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -1,14 +1,14 @@
 package io.murmur.transport;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.murmur.transport;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Clock;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.wire.WireWriter;
 import io.netty.bootstrap.Bootstrap;
 import java.util.function.Function;
 import java.util.function.Supplier;

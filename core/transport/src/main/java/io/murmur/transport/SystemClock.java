@@ -1,6 +1,6 @@
 package io.murmur.transport;
 
-import io.murmur.kernel.Clock;
+import io.murmur.model.Clock;
 
 /** The clocks of this machine. */
 public final class SystemClock implements Clock {

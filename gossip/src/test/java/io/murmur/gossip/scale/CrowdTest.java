@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

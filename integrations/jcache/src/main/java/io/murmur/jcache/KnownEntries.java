@@ -1,7 +1,7 @@
 package io.murmur.jcache;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

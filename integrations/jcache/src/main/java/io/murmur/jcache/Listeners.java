@@ -1,7 +1,7 @@
 package io.murmur.jcache;
 
 import io.murmur.jcache.KnownEntries.Difference;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.jcache.KnownEntries.Stored;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Marker;
+import io.murmur.model.Key;
+import io.murmur.model.Marker;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

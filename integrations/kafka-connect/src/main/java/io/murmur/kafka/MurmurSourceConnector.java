@@ -1,6 +1,6 @@
 package io.murmur.kafka;
 
-import io.murmur.kernel.feed.FollowerGroup;
+import io.murmur.protocol.feed.FollowerGroup;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

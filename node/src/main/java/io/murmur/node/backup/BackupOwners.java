@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

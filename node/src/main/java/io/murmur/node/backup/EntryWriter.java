@@ -6,7 +6,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.Receipt;
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

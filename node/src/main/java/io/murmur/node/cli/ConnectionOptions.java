@@ -2,8 +2,8 @@ package io.murmur.node.cli;
 
 import com.google.common.collect.Comparators;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.message.Credentials;
 import io.murmur.node.security.LoginOptions;
+import io.murmur.protocol.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

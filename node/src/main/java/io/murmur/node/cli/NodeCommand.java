@@ -1,6 +1,6 @@
 package io.murmur.node.cli;
 
-import io.murmur.kernel.Fatal;
+import io.murmur.cluster.Fatal;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;

@@ -1,8 +1,8 @@
 package io.murmur.node.cli;
 
-import io.murmur.kernel.message.Credentials;
 import io.murmur.node.security.SecretHash;
 import io.murmur.node.security.Users;
+import io.murmur.protocol.Credentials;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.murmur.node.config;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.KeyEvent;
-import io.murmur.kernel.Level;
+import io.murmur.cluster.Caches;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

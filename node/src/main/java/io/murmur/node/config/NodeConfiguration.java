@@ -1,7 +1,7 @@
 package io.murmur.node.config;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Limits;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.node.config;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 
 /**
  * The port for Redis clients.

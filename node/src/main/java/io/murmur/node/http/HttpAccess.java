@@ -1,10 +1,10 @@
 package io.murmur.node.http;
 
-import io.murmur.kernel.message.Credentials;
 import io.murmur.node.security.Authenticator.Verdict;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.Security;
 import io.murmur.node.security.User;
+import io.murmur.protocol.Credentials;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;

@@ -1,6 +1,6 @@
 package io.murmur.node.http;
 
-import io.murmur.kernel.Limits;
+import io.murmur.model.Limits;
 import io.murmur.node.security.RefusalLog;
 import io.murmur.node.security.Security;
 import io.murmur.transport.Transport;

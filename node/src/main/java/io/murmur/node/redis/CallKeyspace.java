@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.quorum.ChangeFunction;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.message.Publication;
+import io.murmur.cluster.message.Publication;
 import io.murmur.node.redis.command.Glob;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import io.murmur.node.security.User;
 import io.murmur.quorum.ChangeTracker;
 import io.netty.channel.EventLoop;

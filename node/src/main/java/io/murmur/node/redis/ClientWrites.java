@@ -1,12 +1,12 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Changed;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientReply.Written;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Key;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Changed;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.ClientRequest;
 import java.util.List;
 
 /** Writes of clients that do not speak Redis' protocol, as commands of Redis that would have done the same. */

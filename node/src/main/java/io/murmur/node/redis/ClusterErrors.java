@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.Failure;
 
 /**
  * Errors that a client of Redis is told when a call has failed. Where Redis has a code that clients act on, and it says the same, it is used:

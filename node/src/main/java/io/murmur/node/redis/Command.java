@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import io.murmur.node.security.Right;
 import java.util.ArrayList;
 import java.util.Arrays;

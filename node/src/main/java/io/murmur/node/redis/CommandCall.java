@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

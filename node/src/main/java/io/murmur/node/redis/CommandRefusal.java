@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.TaggedValue;
 
 /** Refusal of a command as it was said; the message is the error that is answered, code and all. */
 public final class CommandRefusal extends RuntimeException {

@@ -1,9 +1,9 @@
 package io.murmur.node.redis;
 
+import io.murmur.cluster.Storage;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.node.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

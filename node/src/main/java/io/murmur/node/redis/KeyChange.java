@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
 import io.murmur.quorum.ChangeFunction.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

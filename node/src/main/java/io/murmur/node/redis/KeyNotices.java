@@ -2,8 +2,8 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.KeyEvent;
-import io.murmur.kernel.message.Publication;
+import io.murmur.cluster.message.Publication;
+import io.murmur.model.KeyEvent;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

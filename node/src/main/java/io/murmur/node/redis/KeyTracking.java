@@ -2,10 +2,10 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
 import io.murmur.quorum.ChangeTracker;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import org.jspecify.annotations.Nullable;
 
 /**

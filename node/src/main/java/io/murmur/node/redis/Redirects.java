@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

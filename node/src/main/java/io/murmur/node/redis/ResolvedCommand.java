@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Limits;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
 import io.murmur.node.memory.ByteBudget;
 import io.murmur.node.security.Listening;
 import io.murmur.node.security.RefusalLog;

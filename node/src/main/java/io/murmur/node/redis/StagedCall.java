@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.GroupFunction;
 import io.murmur.quorum.GroupFunction.Changed;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;

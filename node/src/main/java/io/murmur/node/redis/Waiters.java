@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

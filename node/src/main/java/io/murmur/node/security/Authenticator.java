@@ -1,6 +1,6 @@
 package io.murmur.node.security;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

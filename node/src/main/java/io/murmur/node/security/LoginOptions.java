@@ -1,6 +1,6 @@
 package io.murmur.node.security;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

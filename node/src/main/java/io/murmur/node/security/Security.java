@@ -1,6 +1,6 @@
 package io.murmur.node.security;
 
-import io.murmur.kernel.Clock;
+import io.murmur.model.Clock;
 import io.murmur.node.config.SecuritySettings;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
 import io.murmur.node.Await;
 import io.murmur.node.RawConnection;
 import io.murmur.node.Requests;
 import io.murmur.node.TestCluster;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.Handshake;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

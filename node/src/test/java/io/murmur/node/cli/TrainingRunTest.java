@@ -3,7 +3,7 @@ package io.murmur.node.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;

@@ -3,9 +3,9 @@ package io.murmur.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Level;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.Durability;
+import io.murmur.model.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.murmur.node.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.CacheSettings;
+import io.murmur.protocol.Failure;
 import io.netty.channel.DefaultEventLoop;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.murmur.node.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.util.List;

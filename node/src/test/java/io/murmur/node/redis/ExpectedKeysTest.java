@@ -3,8 +3,8 @@ package io.murmur.node.redis;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.murmur.node.redis;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.quorum.ChangeFunction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.murmur.node.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Slots;
 import io.murmur.node.SecurityFiles;
 import io.murmur.node.memory.ByteBudget;
 import io.murmur.node.security.Security;

@@ -2,8 +2,8 @@ package io.murmur.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.Credentials;
 import io.murmur.node.security.Authenticator.Verdict;
+import io.murmur.protocol.Credentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

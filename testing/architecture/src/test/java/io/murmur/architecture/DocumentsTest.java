@@ -2,7 +2,7 @@ package io.murmur.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.Message;
+import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.murmur.scenarios;
 
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Uses;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Uses;
+import io.murmur.model.Cell;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

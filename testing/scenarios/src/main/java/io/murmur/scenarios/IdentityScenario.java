@@ -1,10 +1,10 @@
 package io.murmur.scenarios;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.cluster.Disk;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Outcome;
 import io.murmur.simulation.SimulatedProcess;

@@ -1,11 +1,11 @@
 package io.murmur.scenarios;
 
+import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.engine.Engine;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.TrackingMessage.Change;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeTracker;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;

@@ -1,8 +1,8 @@
 package io.murmur.scenarios;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Hints;
+import io.murmur.cluster.Hints;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
 import io.murmur.simulation.AtomicScenario;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.ClusterScenario;

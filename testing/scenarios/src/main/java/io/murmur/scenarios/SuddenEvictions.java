@@ -1,11 +1,11 @@
 package io.murmur.scenarios;
 
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Origin;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterOperation;

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Read;

@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Result;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Timers;
 
 /** Calendar of what is to happen later, in simulated time. */
 interface Calendar {

@@ -1,15 +1,15 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.RingChange.Abort;
-import io.murmur.kernel.ring.RingChange.Leave;
-import io.murmur.kernel.ring.RingChange.Move;
-import io.murmur.kernel.ring.RingChange.Remove;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingChange.Abort;
+import io.murmur.model.ring.RingChange.Leave;
+import io.murmur.model.ring.RingChange.Move;
+import io.murmur.model.ring.RingChange.Remove;
+import io.murmur.model.ring.Transition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

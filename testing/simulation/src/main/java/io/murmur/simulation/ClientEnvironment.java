@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
 
 /**
  * Environment of a client. Clients do not crash, and their tasks take no time.

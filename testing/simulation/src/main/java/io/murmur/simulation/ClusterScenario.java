@@ -1,10 +1,10 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Member;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Member;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -1,11 +1,11 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

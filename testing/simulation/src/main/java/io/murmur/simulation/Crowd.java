@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.LevelMix.WriteLevel;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Put;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

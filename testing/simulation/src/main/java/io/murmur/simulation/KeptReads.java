@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

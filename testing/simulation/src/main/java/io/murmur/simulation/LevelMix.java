@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

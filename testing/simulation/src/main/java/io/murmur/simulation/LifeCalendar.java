@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Timers.Timer;
+import io.murmur.cluster.Timers.Timer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-/** Exception out of {@link io.murmur.kernel.Fatal#stop}, which does not return to the failed work; caught by the world alone. */
+/** Exception out of {@link io.murmur.cluster.Fatal#stop}, which does not return to the failed work; caught by the world alone. */
 final class NodeStopped extends Error {
 
     private static final long serialVersionUID = 1L;

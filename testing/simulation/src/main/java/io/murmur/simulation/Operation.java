@@ -1,10 +1,10 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ public record Operation(
 
     /**
      * @param value unique in the history
-     * @param timeToLiveMillis or {@link io.murmur.kernel.message.ClientRequest#TTL_NONE}
+     * @param timeToLiveMillis or {@link io.murmur.protocol.ClientRequest#TTL_NONE}
      */
     public record Put(String value, long timeToLiveMillis) implements Action {}
 

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

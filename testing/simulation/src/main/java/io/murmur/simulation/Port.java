@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

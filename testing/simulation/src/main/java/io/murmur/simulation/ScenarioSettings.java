@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.CacheBudget;
+import io.murmur.model.CacheBudget;
 import java.time.Duration;
 
 /**
@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param areCachesCleared whether clients clear whole caches
  * @param eviction which values processes may drop by themselves: then a read may find nothing, but never an older value
  * @param areReadsKept whether clients keep what they have read, for processes that tell them when it has changed
- * @param areChangesFollowed whether clients follow all changes, for processes that answer {@link io.murmur.kernel.message.ClientRequest.GetChanges}
+ * @param areChangesFollowed whether clients follow all changes, for processes that answer {@link io.murmur.protocol.ClientRequest.GetChanges}
  */
 public record ScenarioSettings(
         double looseShare,

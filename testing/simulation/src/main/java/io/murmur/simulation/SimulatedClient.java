@@ -1,15 +1,15 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Read;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
+import io.murmur.model.Clock;
 import java.util.function.LongSupplier;
 
 /** One life's clock: the agenda's time, wall time shifted by the machine's skew, monotonic time by an origin of its own. */

@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

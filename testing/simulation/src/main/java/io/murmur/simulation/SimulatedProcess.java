@@ -1,12 +1,12 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
 import java.time.Duration;

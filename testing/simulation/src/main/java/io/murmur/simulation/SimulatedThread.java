@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Loop;
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.Timers;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure.Effect;
 import io.murmur.simulation.LevelMix.WriteLevel;
 import io.murmur.simulation.Operation.Action;
 import io.murmur.simulation.Operation.Delete;

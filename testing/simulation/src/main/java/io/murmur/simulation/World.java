@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Timers;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A kill ends a node's life: its timers and tasks are gone; messages under way still arrive, possibly at its next life. A crash takes
  * what the disk has not synced as well. A life also ends inside a disk call ({@link SimulatedCrash}), when it calls {@link
- * io.murmur.kernel.Fatal#stop}, or when the disk does not let it start; then the world starts the node again by itself after a while.
+ * io.murmur.cluster.Fatal#stop}, or when the disk does not let it start; then the world starts the node again by itself after a while.
  * What any task throws otherwise is a {@link Violation}.
  *
  * <p>On one thread; nothing here blocks or reads the time of day.

@@ -2,11 +2,11 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterEffect;
 import io.murmur.simulation.register.RegisterOperation;

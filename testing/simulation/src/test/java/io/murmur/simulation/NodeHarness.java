@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.RingPlanner;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

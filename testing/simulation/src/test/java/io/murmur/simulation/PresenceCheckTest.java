@@ -2,8 +2,8 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.model.Level;
+import io.murmur.protocol.Failure.Effect;
 import org.junit.jupiter.api.Test;
 
 class PresenceCheckTest {

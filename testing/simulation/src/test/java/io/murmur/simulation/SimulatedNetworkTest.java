@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Network;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
 import io.murmur.simulation.contract.NetworkContract;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;

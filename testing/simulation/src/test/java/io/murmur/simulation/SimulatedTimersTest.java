@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Timers;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Clock;
 import io.murmur.simulation.contract.TimersContract;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

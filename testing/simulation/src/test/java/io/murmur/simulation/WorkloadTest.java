@@ -2,7 +2,7 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import io.murmur.simulation.Operation.Get;
 import java.util.ArrayList;
 import java.util.List;

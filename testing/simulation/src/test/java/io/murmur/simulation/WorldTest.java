@@ -5,9 +5,9 @@ import static io.murmur.simulation.NodeHarness.B;
 import static io.murmur.simulation.NodeHarness.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;

@@ -1,6 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 
 /**
  * The number of an attempt to decide (Paxos), greater than that of every attempt its maker knows of, and never used twice.

@@ -1,7 +1,8 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.protocol.Message;
 import java.util.List;
 
 /**

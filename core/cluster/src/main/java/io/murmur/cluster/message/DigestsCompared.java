@@ -1,4 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
+
+import io.murmur.protocol.Message;
 
 /**
  * Reply of one shard of an owner to {@link CompareDigests}. Sets of reads are bits by their place in the request.

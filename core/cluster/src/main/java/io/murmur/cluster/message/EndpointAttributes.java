@@ -1,6 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.ring.Member;
+import io.murmur.model.ring.Member;
 import java.nio.charset.StandardCharsets;
 
 /**

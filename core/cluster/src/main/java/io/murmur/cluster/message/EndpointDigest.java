@@ -1,6 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 
 /**
  * Digest of a node's state: how new it is, and all of it that moves each second; about 27 bytes on the wire. Two digests of one generation are

@@ -1,4 +1,4 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
 /**
  * Load of a node: how much it stores and does, as it tells now and then: for people, nothing is decided by it.

@@ -1,4 +1,4 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
 /** State of one node, as it is gossiped. */
 public record EndpointState(EndpointDigest digest, EndpointAttributes attributes) {

@@ -1,4 +1,4 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
 /** Status of a node, as it tells it of itself. Its place in this list is its code on the wire: append, never reorder. */
 public enum EndpointStatus {

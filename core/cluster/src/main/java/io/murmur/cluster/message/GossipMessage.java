@@ -1,6 +1,7 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
 import java.util.List;
 
 /**

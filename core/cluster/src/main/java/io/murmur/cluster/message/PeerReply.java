@@ -1,8 +1,10 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
+import io.murmur.protocol.Message;
 import java.util.Arrays;
 
 /**

@@ -1,7 +1,8 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**

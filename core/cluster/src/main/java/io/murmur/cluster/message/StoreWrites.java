@@ -1,6 +1,7 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.PeerCalls;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.protocol.Message;
 import java.util.List;
 
 /**

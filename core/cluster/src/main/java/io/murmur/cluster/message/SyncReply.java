@@ -1,10 +1,12 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ public sealed interface SyncReply extends Message.Reply {
      * To SlotDigests: one for each slot of the partition, in order.
      *
      * @param purgeBoundaryMillis the least purge boundary of these slots
-     * @param timestamp no ballot promised here so far has a greater one ({@link io.murmur.kernel.Promises})
+     * @param timestamp no ballot promised here so far has a greater one ({@link io.murmur.cluster.Promises})
      */
     record SlotDigestsAre(long id, long epoch, long purgeBoundaryMillis, long timestamp, List<SlotDigest> digests)
             implements SyncReply {}
@@ -67,7 +69,7 @@ public sealed interface SyncReply extends Message.Reply {
     /**
      * A key, and its cell without its value.
      *
-     * @param liveUntilMillis when a value {@linkplain io.murmur.kernel.data.Cell.Live#expiresAtMillis expires}; 0 of a tombstone
+     * @param liveUntilMillis when a value {@linkplain io.murmur.model.Cell.Live#expiresAtMillis expires}; 0 of a tombstone
      */
     record Head(Key key, Version version, long liveUntilMillis) {
 

@@ -1,7 +1,8 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Key;
+import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,7 @@ public sealed interface SyncRequest extends Message.Request {
     }
 
     /**
-     * A round among all owners of these partitions has been completed: raise their purge boundaries ({@link io.murmur.kernel.PurgeBoundaries}), and
+     * A round among all owners of these partitions has been completed: raise their purge boundaries ({@link io.murmur.cluster.PurgeBoundaries}), and
      * answer when they are durable. By the ring's own {@link #epoch}.
      *
      * @param purgeBoundaryMillis the round had begun, and every hint for it been handed over or dropped, when this was past

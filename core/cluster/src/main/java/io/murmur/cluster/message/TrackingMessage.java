@@ -1,8 +1,9 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ public sealed interface TrackingMessage extends Message {
     /**
      * Cell that an owner holds.
      *
-     * @param checksum as its {@link io.murmur.kernel.data.Digest} has it
+     * @param checksum as its {@link io.murmur.model.Digest} has it
      * @param cell itself from one of the owners; null from the others
      */
     record Held(int checksum, @Nullable Cell cell) {}

@@ -1,6 +1,7 @@
-package io.murmur.kernel.message;
+package io.murmur.cluster.message;
 
-import io.murmur.kernel.PeerCalls;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.protocol.Message;
 
 /**
  * Reply to {@link StoreWrites} that stands for many {@link PeerReply.WriteReply}s, none of which names a greater version.

@@ -1,12 +1,17 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.DigestsCompared;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.WritesStored;
+import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.FieldCodec;
+import io.murmur.protocol.wire.HeaderCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 
 /** Codec of many reads or many writes in one message, and of the replies. */
 final class BatchCodec {

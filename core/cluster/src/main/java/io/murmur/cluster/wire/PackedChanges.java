@@ -1,6 +1,8 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,11 +1,18 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.Origin;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.FailureCodec;
+import io.murmur.protocol.wire.FieldCodec;
+import io.murmur.protocol.wire.HeaderCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
 
 /** Codec of coordinators' requests to owners and their replies. */

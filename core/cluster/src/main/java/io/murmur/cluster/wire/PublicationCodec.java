@@ -1,8 +1,10 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.message.Publication;
+import io.murmur.cluster.message.Publication;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 
 /** Publications in bytes. */
 final class PublicationCodec {

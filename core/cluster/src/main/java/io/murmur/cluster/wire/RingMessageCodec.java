@@ -1,8 +1,13 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.wire.FieldCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.RingCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 
 /** {@link RingMessage}s in bytes: the type, the id, and the message's own fields. */
 final class RingMessageCodec {

@@ -1,16 +1,23 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncReply.Head;
-import io.murmur.kernel.message.SyncReply.KeyDigest;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.Head;
+import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.FailureCodec;
+import io.murmur.protocol.wire.FieldCodec;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,17 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.message.TrackingMessage.AsOf;
-import io.murmur.kernel.message.TrackingMessage.Change;
-import io.murmur.kernel.message.TrackingMessage.Changes;
-import io.murmur.kernel.message.TrackingMessage.Held;
-import io.murmur.kernel.message.TrackingMessage.SlotRange;
-import io.murmur.kernel.message.TrackingMessage.Track;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Changes;
+import io.murmur.cluster.message.TrackingMessage.Held;
+import io.murmur.cluster.message.TrackingMessage.SlotRange;
+import io.murmur.cluster.message.TrackingMessage.Track;
+import io.murmur.model.Slots;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.FieldCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 

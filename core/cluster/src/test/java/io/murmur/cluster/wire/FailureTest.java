@@ -1,8 +1,8 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.Failure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,6 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
+import io.murmur.protocol.wire.WireWriter;
 import java.util.zip.CRC32C;
 
 /** Frames made by hand, with a right length and a right checksum around any body. */

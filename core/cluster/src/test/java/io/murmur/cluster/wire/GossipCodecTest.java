@@ -1,11 +1,14 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.message.GossipMessage;
 import io.murmur.kernel.SettableClock;
-import io.murmur.kernel.message.GossipMessage;
-import io.murmur.kernel.message.Message;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;

@@ -1,11 +1,14 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.murmur.kernel.SettableClock;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;

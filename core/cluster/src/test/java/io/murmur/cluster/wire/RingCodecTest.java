@@ -1,12 +1,16 @@
-package io.murmur.kernel.wire;
+package io.murmur.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.RingCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitrary;

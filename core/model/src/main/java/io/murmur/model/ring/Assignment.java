@@ -1,4 +1,4 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 
 /**
  * Change of the caches that a cluster has. The nodes agree on it as on a {@link RingChange}; it moves nothing, and any number may follow one

@@ -1,7 +1,7 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
+import io.murmur.cluster.Caches;
+import io.murmur.model.CacheSettings;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

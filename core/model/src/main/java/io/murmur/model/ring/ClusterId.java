@@ -1,5 +1,6 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
+import io.murmur.model.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.TreeSet;

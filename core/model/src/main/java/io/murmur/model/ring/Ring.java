@@ -1,6 +1,8 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

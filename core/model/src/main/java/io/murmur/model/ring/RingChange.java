@@ -1,4 +1,6 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
+
+import io.murmur.model.NodeId;
 
 /**
  * Change of the ring, as an operator or a node that wants to join asks for it. One change is under way at a time; {@link RingSteps} turns it into

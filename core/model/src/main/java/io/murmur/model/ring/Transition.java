@@ -1,5 +1,6 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
+import io.murmur.model.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;

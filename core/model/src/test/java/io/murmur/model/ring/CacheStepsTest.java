@@ -1,12 +1,13 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Level;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

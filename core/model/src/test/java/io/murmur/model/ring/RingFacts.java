@@ -1,7 +1,8 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,16 +1,17 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
-import static io.murmur.kernel.ring.RingFacts.assertFair;
-import static io.murmur.kernel.ring.RingFacts.assertFirstOwnersEven;
-import static io.murmur.kernel.ring.RingFacts.assertSpread;
-import static io.murmur.kernel.ring.RingFacts.displaced;
-import static io.murmur.kernel.ring.RingFacts.gained;
-import static io.murmur.kernel.ring.RingFacts.load;
-import static io.murmur.kernel.ring.RingFacts.loads;
-import static io.murmur.kernel.ring.RingFacts.moved;
+import static io.murmur.model.ring.RingFacts.assertFair;
+import static io.murmur.model.ring.RingFacts.assertFirstOwnersEven;
+import static io.murmur.model.ring.RingFacts.assertSpread;
+import static io.murmur.model.ring.RingFacts.displaced;
+import static io.murmur.model.ring.RingFacts.gained;
+import static io.murmur.model.ring.RingFacts.load;
+import static io.murmur.model.ring.RingFacts.loads;
+import static io.murmur.model.ring.RingFacts.moved;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,8 +1,10 @@
-package io.murmur.kernel.ring;
+package io.murmur.model.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
-package io.murmur.kernel.feed;
+package io.murmur.protocol.feed;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;

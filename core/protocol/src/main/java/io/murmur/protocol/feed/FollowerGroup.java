@@ -1,8 +1,8 @@
-package io.murmur.kernel.feed;
+package io.murmur.protocol.feed;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ChangePosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
-package io.murmur.kernel.feed;
+package io.murmur.protocol.feed;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.Base64;
 
 /**

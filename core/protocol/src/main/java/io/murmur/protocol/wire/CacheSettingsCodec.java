@@ -1,12 +1,12 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.KeyEvent;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.ring.CacheSteps;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.Level;
+import io.murmur.model.ring.CacheSteps;
+import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

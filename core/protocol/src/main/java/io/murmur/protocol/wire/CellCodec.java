@@ -1,11 +1,11 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import org.jspecify.annotations.Nullable;
 
 /** Versions, digests, keys and cells in bytes; on the wire, in the commit log and in the tables alike. */

@@ -1,12 +1,12 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.ClientRequest.ManageCache.Action;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.ManageCache.Action;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.Failure;
 
 /** Codec of why a call has failed. */
 final class FailureCodec {

@@ -1,8 +1,8 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Level;
+import io.murmur.model.Limits;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.message.Credentials;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.IdentityClaim;
-import io.murmur.kernel.ring.ClusterId;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.protocol.Credentials;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdentityClaim;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Origin;
+import io.murmur.model.Clock;
+import io.murmur.model.Version;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

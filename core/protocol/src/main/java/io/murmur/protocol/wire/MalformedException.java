@@ -1,4 +1,4 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
 /** Bytes that are not what they should be: cut short, out of range, of an unknown type, or with a wrong checksum. */
 public final class MalformedException extends RuntimeException {

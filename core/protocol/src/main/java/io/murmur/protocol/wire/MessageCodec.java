@@ -1,22 +1,29 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.DigestsCompared;
-import io.murmur.kernel.message.GossipMessage;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.Publication;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.message.WritesStored;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.wire.BatchCodec;
+import io.murmur.cluster.wire.GossipCodec;
+import io.murmur.cluster.wire.PeerCodec;
+import io.murmur.cluster.wire.PublicationCodec;
+import io.murmur.cluster.wire.RingMessageCodec;
+import io.murmur.cluster.wire.SyncCodec;
+import io.murmur.cluster.wire.TrackingCodec;
+import io.murmur.model.Clock;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
 import java.util.zip.CRC32C;
 
 /**

@@ -1,7 +1,7 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
 
 /** Atomic operations, and what they tell. */
 final class OperationCodec {

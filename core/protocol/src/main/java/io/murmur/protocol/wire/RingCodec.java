@@ -1,13 +1,13 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.message.Ballot;
-import io.murmur.kernel.ring.ClusterId;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
-import io.murmur.kernel.ring.Slots;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.Transition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.message.Trace.Answer;
-import io.murmur.kernel.message.Trace.Outcome;
-import io.murmur.kernel.message.Trace.Step;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.Trace.Answer;
+import io.murmur.protocol.Trace.Outcome;
+import io.murmur.protocol.Trace.Step;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

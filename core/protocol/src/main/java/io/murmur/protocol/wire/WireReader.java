@@ -1,4 +1,4 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

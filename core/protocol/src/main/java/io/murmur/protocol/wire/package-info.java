@@ -14,19 +14,19 @@
  * </pre>
  *
  * <ul>
- *   <li>{@link io.murmur.kernel.wire.WireWriter}, {@link io.murmur.kernel.wire.WireReader}: numbers, bytes and text.
- *   <li>{@link io.murmur.kernel.wire.CellCodec}: versions, keys and cells; the commit log and the tables use it as well.
- *   <li>{@link io.murmur.kernel.wire.RingCodec}: rings, their changes and ballots; on disk as well.
- *   <li>{@link io.murmur.kernel.wire.GossipCodec}: gossip, and how many bytes it takes.
- *   <li>{@link io.murmur.kernel.wire.MessageCodec}: frames. Each family of messages has a codec of its own: {@link
- *       io.murmur.kernel.wire.HandshakeCodec}, {@link io.murmur.kernel.wire.ClientCodec}, {@link io.murmur.kernel.wire.PeerCodec}, {@link
- *       io.murmur.kernel.wire.SyncCodec}, {@link io.murmur.kernel.wire.RingMessageCodec}, {@link io.murmur.kernel.wire.TrackingCodec} with its {@link io.murmur.kernel.wire.PackedChanges}.
- *   <li>{@link io.murmur.kernel.wire.HeaderCodec}, {@link io.murmur.kernel.wire.FieldCodec}, {@link io.murmur.kernel.wire.FailureCodec}, {@link
- *       io.murmur.kernel.wire.OperationCodec}, {@link io.murmur.kernel.wire.TraceCodec}: what messages of several families have.
- *   <li>{@link io.murmur.kernel.wire.MalformedException}: what reading throws, and all that it throws.
+ *   <li>{@link io.murmur.protocol.wire.WireWriter}, {@link io.murmur.protocol.wire.WireReader}: numbers, bytes and text.
+ *   <li>{@link io.murmur.protocol.wire.CellCodec}: versions, keys and cells; the commit log and the tables use it as well.
+ *   <li>{@link io.murmur.protocol.wire.RingCodec}: rings, their changes and ballots; on disk as well.
+ *   <li>{@link io.murmur.cluster.wire.GossipCodec}: gossip, and how many bytes it takes.
+ *   <li>{@link io.murmur.protocol.wire.MessageCodec}: frames. Each family of messages has a codec of its own: {@link
+ *       io.murmur.protocol.wire.HandshakeCodec}, {@link io.murmur.protocol.wire.ClientCodec}, {@link io.murmur.cluster.wire.PeerCodec}, {@link
+ *       io.murmur.cluster.wire.SyncCodec}, {@link io.murmur.cluster.wire.RingMessageCodec}, {@link io.murmur.cluster.wire.TrackingCodec} with its {@link io.murmur.cluster.wire.PackedChanges}.
+ *   <li>{@link io.murmur.protocol.wire.HeaderCodec}, {@link io.murmur.protocol.wire.FieldCodec}, {@link io.murmur.protocol.wire.FailureCodec}, {@link
+ *       io.murmur.protocol.wire.OperationCodec}, {@link io.murmur.protocol.wire.TraceCodec}: what messages of several families have.
+ *   <li>{@link io.murmur.protocol.wire.MalformedException}: what reading throws, and all that it throws.
  * </ul>
  */
 @NullMarked
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,9 @@
-package io.murmur.kernel.feed;
+package io.murmur.protocol.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.Map;

@@ -1,9 +1,9 @@
-package io.murmur.kernel.wire;
+package io.murmur.protocol.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import java.nio.charset.StandardCharsets;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

@@ -1,7 +1,7 @@
 package io.murmur.storage.identity;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Disk;
+import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

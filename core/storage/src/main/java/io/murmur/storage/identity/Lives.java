@@ -1,8 +1,8 @@
 package io.murmur.storage.identity;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.message.IdentityClaim;
-import io.murmur.kernel.ring.ClusterId;
+import io.murmur.cluster.Disk;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.protocol.IdentityClaim;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.murmur.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

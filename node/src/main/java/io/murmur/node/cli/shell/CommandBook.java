@@ -1,6 +1,6 @@
 package io.murmur.node.cli.shell;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

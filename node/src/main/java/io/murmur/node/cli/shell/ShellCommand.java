@@ -1,7 +1,7 @@
 package io.murmur.node.cli.shell;
 
-import io.murmur.kernel.message.Credentials;
 import io.murmur.node.security.LoginOptions;
+import io.murmur.protocol.Credentials;
 import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.murmur.node.cli.shell;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import io.murmur.transport.TlsFailure;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

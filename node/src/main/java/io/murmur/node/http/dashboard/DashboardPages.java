@@ -1,10 +1,10 @@
 package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.message.EndpointLoad;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.LoadMeter;
 import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;

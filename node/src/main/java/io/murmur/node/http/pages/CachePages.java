@@ -3,7 +3,7 @@ package io.murmur.node.http.pages;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.CacheAdmin;
 import io.murmur.node.Node;
 import io.murmur.node.PrefixRemovals;

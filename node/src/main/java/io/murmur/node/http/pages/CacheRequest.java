@@ -2,7 +2,7 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.http.HttpRefusal;
 import java.util.ArrayList;
 import java.util.List;

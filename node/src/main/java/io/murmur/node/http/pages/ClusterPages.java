@@ -2,10 +2,10 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import io.murmur.node.Node;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;

@@ -2,13 +2,13 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.node.Control;
 import io.murmur.node.Node;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Said;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Routes;
+import io.murmur.protocol.wire.MessageCodec;
 
 /** Pages of what this node goes by, and which release it is. */
 final class ConfigPages implements Pages {

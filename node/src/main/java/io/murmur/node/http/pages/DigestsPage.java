@@ -2,9 +2,9 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.Node;
 import java.util.List;
 import java.util.Map;

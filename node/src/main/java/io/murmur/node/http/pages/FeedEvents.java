@@ -1,13 +1,13 @@
 package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ChangePosition;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

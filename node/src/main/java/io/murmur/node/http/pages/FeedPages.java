@@ -1,6 +1,5 @@
 package io.murmur.node.http.pages;
 
-import io.murmur.kernel.message.ChangePosition;
 import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
 import io.murmur.node.http.HttpAnswer;
@@ -8,6 +7,7 @@ import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.PageRequest;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Routes;
+import io.murmur.protocol.ChangePosition;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Page with the changes to a cache, as server-sent events. */

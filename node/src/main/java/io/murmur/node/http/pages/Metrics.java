@@ -1,6 +1,7 @@
 package io.murmur.node.http.pages;
 
 import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cluster.Rebuild;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
@@ -8,15 +9,14 @@ import io.murmur.gossip.EndpointView;
 import io.murmur.handoff.DropReason;
 import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Rebuild;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.Control;
 import io.murmur.node.Node;
 import io.murmur.node.redis.RespServer;
 import io.murmur.node.redis.Statistics;
+import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.quorum.CacheUse;
 import io.murmur.quorum.QuorumStatistics;
 import io.murmur.storage.Durations;

@@ -1,10 +1,10 @@
 package io.murmur.node.http.pages;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.node.Node;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.Caches;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpRefusal;
 import java.util.Collection;
 import java.util.Iterator;

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.Node;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.protocol.Trace;
 import java.util.Comparator;
 import java.util.List;
 

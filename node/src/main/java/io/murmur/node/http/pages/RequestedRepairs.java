@@ -1,12 +1,12 @@
 package io.murmur.node.http.pages;
 
 import io.murmur.antientropy.RepairOutcome;
+import io.murmur.cluster.Caches;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

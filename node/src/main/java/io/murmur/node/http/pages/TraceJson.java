@@ -1,13 +1,13 @@
 package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.message.Trace.Answer;
-import io.murmur.kernel.message.Trace.Outcome;
-import io.murmur.kernel.message.Trace.Step;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.Trace.Answer;
+import io.murmur.protocol.Trace.Outcome;
+import io.murmur.protocol.Trace.Step;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;

@@ -2,13 +2,13 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.PageRequest;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.murmur.node.redis.command;
 import static io.murmur.node.redis.command.StringChanges.bytes;
 import static io.murmur.node.redis.command.StringChanges.rewritten;
 
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;

@@ -3,8 +3,8 @@ package io.murmur.node.redis.command;
 import static io.murmur.node.redis.command.ListCommands.bulk;
 import static io.murmur.node.redis.command.ListCommands.isLeft;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;

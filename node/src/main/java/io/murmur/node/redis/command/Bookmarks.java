@@ -1,6 +1,6 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;

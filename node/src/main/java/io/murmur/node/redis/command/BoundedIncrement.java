@@ -2,7 +2,7 @@ package io.murmur.node.redis.command;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;

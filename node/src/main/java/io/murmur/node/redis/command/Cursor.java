@@ -1,7 +1,7 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.CommandRefusal;
 import java.nio.charset.StandardCharsets;
 

@@ -2,7 +2,7 @@ package io.murmur.node.redis.command;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import io.murmur.quorum.ChangeFunction.Step;
 import org.jspecify.annotations.Nullable;
 

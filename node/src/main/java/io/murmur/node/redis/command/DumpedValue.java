@@ -1,7 +1,7 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.dump.RedisValue;
 import java.util.ArrayList;

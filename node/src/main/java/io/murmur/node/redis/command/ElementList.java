@@ -1,10 +1,10 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.TaggedValue;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.murmur.node.redis.command;
 
 import static io.murmur.node.redis.command.StringChanges.put;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
 import io.murmur.node.redis.Reply;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;

@@ -5,7 +5,7 @@ import static io.murmur.node.redis.command.HashCommands.value;
 import static io.murmur.node.redis.command.HashCommands.writing;
 import static io.murmur.node.redis.command.PartExpiryCommands.each;
 
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;

@@ -2,7 +2,7 @@ package io.murmur.node.redis.command;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;

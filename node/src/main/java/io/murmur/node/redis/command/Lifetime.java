@@ -1,7 +1,7 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
-import io.murmur.kernel.data.TaggedValue.Kind;
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.TaggedValue;
+import io.murmur.model.TaggedValue.Kind;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Set that a key holds: members, each of which may expire. Besides its name only that time is held of one. */

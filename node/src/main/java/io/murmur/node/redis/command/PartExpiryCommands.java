@@ -1,6 +1,6 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.data.Cell;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;

@@ -2,8 +2,8 @@ package io.murmur.node.redis.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;

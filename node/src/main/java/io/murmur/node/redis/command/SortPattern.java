@@ -2,9 +2,9 @@ package io.murmur.node.redis.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.TaggedValue;
 import org.jspecify.annotations.Nullable;
 
 /**

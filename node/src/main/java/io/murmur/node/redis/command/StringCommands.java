@@ -2,8 +2,7 @@ package io.murmur.node.redis.command;
 
 import static io.murmur.node.redis.command.StringChanges.bytes;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;
@@ -16,6 +15,7 @@ import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis.command;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.TaggedValue;
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
 import org.jspecify.annotations.Nullable;
 
 /** Names that Redis has for what a key holds, and for how it would hold it. */

@@ -1,8 +1,8 @@
 package io.murmur.node.redis.script;
 
-import io.murmur.kernel.wire.WireReader;
-import io.murmur.kernel.wire.WireWriter;
 import io.murmur.node.redis.CommandRefusal;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

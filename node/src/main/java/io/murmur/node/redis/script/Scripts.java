@@ -2,12 +2,12 @@ package io.murmur.node.redis.script;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.CommandCall;
 import io.murmur.node.redis.Keyspace;
+import io.murmur.protocol.ClientRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -3,7 +3,7 @@ package io.murmur.node.redis.script;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import io.murmur.node.redis.StagedKeyspace;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;

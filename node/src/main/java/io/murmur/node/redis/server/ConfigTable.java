@@ -1,8 +1,8 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.KeyEvent;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.KeyEvent;
 import io.murmur.node.redis.Clients;
 import java.util.Map;
 import java.util.SortedMap;

@@ -1,8 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.message.Credentials;
+import io.murmur.cluster.Caches;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.redis.Channels;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
@@ -18,6 +17,7 @@ import io.murmur.node.redis.Statistics;
 import io.murmur.node.security.Authenticator;
 import io.murmur.node.security.Security;
 import io.murmur.node.security.User;
+import io.murmur.protocol.Credentials;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,10 +1,10 @@
 package io.murmur.node.redis.server;
 
 import com.google.common.hash.Hashing;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Transition;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.Transition;
 import io.murmur.node.redis.server.RedisTopology.Place;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;

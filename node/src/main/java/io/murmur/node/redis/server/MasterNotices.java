@@ -2,8 +2,8 @@ package io.murmur.node.redis.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.kernel.message.Publication;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.Publication;
+import io.murmur.model.NodeId;
 import io.murmur.node.redis.Channels;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Clients;

@@ -1,9 +1,9 @@
 package io.murmur.node.redis.server;
 
 import com.google.common.math.LongMath;
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
+import io.murmur.cluster.Caches;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.redis.CommandRefusal;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis.server;
 
+import io.murmur.cluster.Caches;
 import io.murmur.engine.KeyCount;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import io.murmur.quorum.CacheUse;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.KeyEvent;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.KeyEvent;
 import io.murmur.node.CacheAdmin;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Clients;

@@ -1,9 +1,9 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package io.murmur.node.redis.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.message.Publication;
+import io.murmur.cluster.message.Publication;
 import io.murmur.node.redis.Channels;
 import io.murmur.node.redis.Channels.Kind;
 import io.murmur.node.redis.Command;

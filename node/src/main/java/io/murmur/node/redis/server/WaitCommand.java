@@ -1,7 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.CommandCall;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis.transaction;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis.watch;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.ResolvedCommand;
 import java.lang.management.ManagementFactory;
 import java.util.BitSet;

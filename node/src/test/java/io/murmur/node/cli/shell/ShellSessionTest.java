@@ -3,7 +3,7 @@ package io.murmur.node.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.murmur.node.redis.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.redis.CallKeyspace;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;

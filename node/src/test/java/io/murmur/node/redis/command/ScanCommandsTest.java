@@ -3,7 +3,7 @@ package io.murmur.node.redis.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.murmur.node.redis.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Durability;
-import io.murmur.kernel.Level;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.Level;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package io.murmur.node.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.CommandCall;

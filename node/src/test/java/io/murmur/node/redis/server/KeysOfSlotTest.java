@@ -2,7 +2,7 @@ package io.murmur.node.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.CommandCall;

@@ -2,8 +2,8 @@ package io.murmur.node.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,11 +2,11 @@ package io.murmur.node.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

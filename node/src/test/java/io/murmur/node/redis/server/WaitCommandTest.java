@@ -2,10 +2,10 @@ package io.murmur.node.redis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.CommandCall;
 import io.murmur.node.redis.CommandRequest;

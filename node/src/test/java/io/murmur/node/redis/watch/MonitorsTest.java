@@ -3,7 +3,7 @@ package io.murmur.node.redis.watch;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.CommandRequest;

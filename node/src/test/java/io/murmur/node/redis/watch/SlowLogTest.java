@@ -3,7 +3,7 @@ package io.murmur.node.redis.watch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.NoLine;
 import io.netty.channel.embedded.EmbeddedChannel;

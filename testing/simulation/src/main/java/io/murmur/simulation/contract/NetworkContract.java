@@ -2,15 +2,15 @@ package io.murmur.simulation.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;

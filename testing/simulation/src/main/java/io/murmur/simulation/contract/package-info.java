@@ -3,8 +3,8 @@
  * lie.
  *
  * <ul>
- *   <li>{@link io.murmur.simulation.contract.TimersContract}: of {@link io.murmur.kernel.Timers}.
- *   <li>{@link io.murmur.simulation.contract.NetworkContract}: of {@link io.murmur.kernel.Network}.
+ *   <li>{@link io.murmur.simulation.contract.TimersContract}: of {@link io.murmur.cluster.Timers}.
+ *   <li>{@link io.murmur.simulation.contract.NetworkContract}: of {@link io.murmur.cluster.Network}.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,6 @@
 package io.murmur.simulation.register;
 
-import io.murmur.kernel.CacheBudget;
+import io.murmur.model.CacheBudget;
 import io.murmur.simulation.register.RegisterOperation.Done;
 import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Unknown;

@@ -2,7 +2,7 @@ package io.murmur.simulation.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.CacheBudget;
+import io.murmur.model.CacheBudget;
 import io.murmur.simulation.register.RegisterAction.Append;
 import io.murmur.simulation.register.RegisterAction.CompareAndSet;
 import io.murmur.simulation.register.RegisterAction.Delete;
