@@ -32,6 +32,8 @@
 
   <modules>
     <module>core/model</module>
+    <module>core/protocol</module>
+    <module>core/cluster</module>
     <module>core/transport</module>
     <module>core/storage</module>
     <module>core/membership</module>
@@ -183,7 +185,17 @@
 
       <dependency>
         <groupId>io.murmur</groupId>
-        <artifactId>murmur-kernel</artifactId>
+        <artifactId>murmur-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -11,9 +11,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>murmur-kernel</artifactId>
+  <artifactId>murmur-model</artifactId>
   <name>${project.artifactId}</name>
-  <description>The shared vocabulary: keys, slots, ring, versions, cells, messages, wire format, and the seams to the outside world</description>
+  <description>The data model of clients and nodes: keys, versions, cells, cache settings and the ring</description>
 
   <properties>
     <!-- What applications run; the nodes and the tests run newer ones. -->
@@ -29,7 +29,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.murmur.kernel</Automatic-Module-Name>
+              <Automatic-Module-Name>io.murmur.model</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

@@ -21,7 +21,15 @@
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-kernel</artifactId>
+      <artifactId>murmur-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-cluster</artifactId>
     </dependency>
     <!-- For the contracts, which the tests of other modules extend; those have JUnit and AssertJ themselves. -->
     <dependency>

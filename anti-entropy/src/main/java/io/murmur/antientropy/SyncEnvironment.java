@@ -2,10 +2,10 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import java.util.random.RandomGenerator;

@@ -9,9 +9,9 @@ import static io.murmur.antientropy.SyncWorld.live;
 import static io.murmur.antientropy.SyncWorld.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;

@@ -383,7 +383,7 @@ public final class MurmurClient implements AutoCloseable {
             TlsDialling dialling =
                     context == null ? null : (channel, host, port) -> context.newHandler(channel.alloc(), host, port);
             Opening opening =
-                    new Opening(() -> hello, welcome -> null, bootstrap, dialling, clock, WireWriter.sharing());
+                    new Opening(() -> hello, welcome -> null, bootstrap, dialling, clock, MessageCodec::forClient, WireWriter.sharing());
             Router router = new Router(group.next(), opening, zone, maxInFlight, leastPatience, seeds, observer);
             MurmurClient client = new MurmurClient(group, router, clock, callTimeout);
             router.start();

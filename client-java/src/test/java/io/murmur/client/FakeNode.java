@@ -136,7 +136,7 @@ final class FakeNode implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channel.pipeline()
-                                .addLast(new FrameDecoder(new MessageCodec(STOPPED), MessageCodec.MAX_BODY_BYTES))
+                                .addLast(new FrameDecoder(MessageCodec.forClient(STOPPED), MessageCodec.MAX_BODY_BYTES))
                                 .addLast(new Inbound());
                     }
                 })
@@ -429,7 +429,7 @@ final class FakeNode implements AutoCloseable {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             accepted.incrementAndGet();
-            Outbox outbox = new Outbox(ctx.channel(), new MessageCodec(clock), new WireWriter(), 64 << 20);
+            Outbox outbox = new Outbox(ctx.channel(), MessageCodec.forClient(clock), new WireWriter(), 64 << 20);
             peer = new Peer(ctx.channel(), outbox);
             peers.add(peer);
         }

@@ -3,6 +3,7 @@ package io.murmur.node;
 import io.murmur.cluster.Caches;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineShard;
@@ -324,6 +325,7 @@ public final class Node implements AutoCloseable {
                 bootstrap,
                 security == null ? null : security::dialling,
                 clock,
+                PeerMessageCodec::new,
                 WireWriter.sharing());
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
@@ -119,7 +120,7 @@ public final class Server implements PeerLinks.WayBack {
                 Transport.SILENCE_SECONDS,
                 security,
                 channel -> channel.pipeline()
-                        .addLast(FRAMES, new FrameDecoder(new MessageCodec(clock), MAX_GREETING_BYTES))
+                        .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_GREETING_BYTES))
                         .addLast(new ServerConnection(this, receiver)));
         listening = bind(bootstrap, configuration.host(), configuration.port(), "port");
     }
@@ -141,13 +142,13 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     Outbox outbox(Channel channel) {
-        return new Outbox(channel, new MessageCodec(clock), WireWriter.sharing(), MAX_WAITING_BYTES);
+        return new Outbox(channel, new PeerMessageCodec(clock), WireWriter.sharing(), MAX_WAITING_BYTES);
     }
 
     /** From here on frames may be long. */
     void letIn(Channel channel, FrameDecoder.Room room) {
         channel.pipeline()
-                .replace(FRAMES, FRAMES, new FrameDecoder(new MessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
+                .replace(FRAMES, FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
     }
 
     /** What a client may take of the room for long requests. */

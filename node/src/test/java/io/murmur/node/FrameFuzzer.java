@@ -6,6 +6,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
@@ -38,7 +39,7 @@ final class FrameFuzzer {
 
     FrameFuzzer(long seed) {
         this.random = new SplittableRandom(seed);
-        MessageCodec codec = new MessageCodec(new SystemClock());
+        MessageCodec codec = new PeerMessageCodec(new SystemClock());
         for (Message message : messages()) {
             WireWriter out = new WireWriter();
             codec.write(message, out);

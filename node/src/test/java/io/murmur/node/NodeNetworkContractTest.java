@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.cluster.Network;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -110,7 +111,7 @@ class NodeNetworkContractTest extends NetworkContract {
             links = new PeerLinks(
                     id,
                     loop,
-                    new Opening(() -> hello, server::objection, bootstrap, null, clock, new WireWriter()),
+                    new Opening(() -> hello, server::objection, bootstrap, null, clock, PeerMessageCodec::new, new WireWriter()),
                     new LongAdder(),
                     node -> false,
                     new PeerLinks.Listener() {

@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
@@ -23,7 +24,7 @@ public final class RawConnection implements AutoCloseable {
 
     private static final int PATIENCE_MILLIS = 20_000;
 
-    private final MessageCodec codec = new MessageCodec(new SystemClock());
+    private final MessageCodec codec = new PeerMessageCodec(new SystemClock());
     private final Socket socket;
     private final DataInputStream in;
 
@@ -58,7 +59,7 @@ public final class RawConnection implements AutoCloseable {
     /** With this process's clock, as all nodes of a test have it. */
     public static byte[] frame(Message message) {
         WireWriter out = new WireWriter();
-        new MessageCodec(new SystemClock()).write(message, out);
+        new PeerMessageCodec(new SystemClock()).write(message, out);
         byte[] frame = out.toByteArray();
         int length = frame.length - MessageCodec.HEADER_BYTES;
         if (length <= MessageCodec.MAX_BODY_IN_ONE_BYTES) {

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;

@@ -1,6 +1,6 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.PeerCalls;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;

@@ -1,9 +1,9 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;

@@ -1,7 +1,7 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;

@@ -3,10 +3,10 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Hints;
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.model.CacheSettings;

@@ -10,8 +10,8 @@ import static io.murmur.quorum.Bench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;

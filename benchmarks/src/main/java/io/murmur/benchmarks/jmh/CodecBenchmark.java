@@ -2,6 +2,7 @@ package io.murmur.benchmarks.jmh;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -48,7 +49,7 @@ public class CodecBenchmark {
     private Kind kind = Kind.GET;
 
     private final Clock clock = new SystemClock();
-    private final MessageCodec codec = new MessageCodec(clock);
+    private final MessageCodec codec = new PeerMessageCodec(clock);
     private final WireWriter out = new WireWriter();
     private Message message = new PeerReply.WriteReply(1, 1, null);
     private byte[] frame = new byte[0];

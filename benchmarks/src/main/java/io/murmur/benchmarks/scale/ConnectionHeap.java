@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.scale;
 
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Clock;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -20,10 +21,10 @@ record ConnectionHeap(long opened, long accepted) {
     static ConnectionHeap measure() throws IOException {
         Clock clock = new SystemClock();
         return new ConnectionHeap(
-                LiveHeap.bytesOf(() -> new FrameDecoder(new MessageCodec(clock), MessageCodec.MAX_BODY_BYTES)),
+                LiveHeap.bytesOf(() -> new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES)),
                 LiveHeap.bytesOf(() -> List.of(
-                        new FrameDecoder(new MessageCodec(clock), MessageCodec.MAX_BODY_BYTES),
-                        new MessageCodec(clock),
+                        new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES),
+                        new PeerMessageCodec(clock),
                         new WireWriter())));
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.scale;
 
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -8,7 +9,7 @@ import io.murmur.transport.SystemClock;
 /** Messages in bytes: whole frames, as the codec writes them, and nothing of TCP or TLS. */
 final class Frames {
 
-    private static final MessageCodec CODEC = new MessageCodec(new SystemClock());
+    private static final MessageCodec CODEC = new PeerMessageCodec(new SystemClock());
 
     private Frames() {}
 

@@ -412,6 +412,7 @@ public final class Engine implements Receiver {
             case Publication ignored -> LOG.error("a publication, which is for clients: {}", message);
             case ClientReply ignored -> LOG.error("a client's reply from a node: {}", message);
             case Handshake ignored -> LOG.error("a greeting behind the first: {}", message);
+            default -> throw new IllegalStateException("unexpected: " + message);
         }
     }
 

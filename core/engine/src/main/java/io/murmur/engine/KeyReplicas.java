@@ -2,10 +2,10 @@ package io.murmur.engine;
 
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;

@@ -2,9 +2,9 @@ package io.murmur.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.KeyReplicas.Answer;

@@ -3,8 +3,8 @@ package io.murmur.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.RingSource;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.handoff.HintSettings;
 import io.murmur.handoff.HintShard;

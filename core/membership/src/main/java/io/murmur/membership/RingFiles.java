@@ -1,6 +1,7 @@
 package io.murmur.membership;
 
 import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.wire.RingMessageCodec;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.RingCodec;
@@ -55,12 +56,12 @@ final class RingFiles {
     static byte[] vote(Vote vote) {
         WireWriter out = begin();
         out.writeVarint(vote.epoch());
-        RingCodec.writeBallot(out, vote.promised());
+        RingMessageCodec.writeBallot(out, vote.promised());
         Ballot acceptedIn = vote.acceptedIn();
         Ring accepted = vote.accepted();
         out.writeByte(accepted == null ? 0 : 1);
         if (accepted != null && acceptedIn != null) {
-            RingCodec.writeBallot(out, acceptedIn);
+            RingMessageCodec.writeBallot(out, acceptedIn);
             RingCodec.writeRing(out, accepted);
         }
         return out.toByteArray();
@@ -69,12 +70,12 @@ final class RingFiles {
     static @Nullable Vote loadVote(RingStore store) throws IOException {
         return load(store, VOTE, (format, in) -> {
             long epoch = in.readVarint();
-            Ballot promised = RingCodec.readBallot(in);
+            Ballot promised = RingMessageCodec.readBallot(in);
             boolean hasAccepted = in.readBoolean();
             return new Vote(
                     epoch,
                     promised,
-                    hasAccepted ? RingCodec.readBallot(in) : null,
+                    hasAccepted ? RingMessageCodec.readBallot(in) : null,
                     hasAccepted ? readRing(format, in) : null);
         });
     }

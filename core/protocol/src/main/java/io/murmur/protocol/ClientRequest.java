@@ -17,6 +17,9 @@ public sealed interface ClientRequest extends Message.Request {
     /** The most keys in one {@link GetAll} or {@link PutAll}. */
     int MAX_BATCH = 1024;
 
+    /** Maximum number of keys in the reply to one {@link GetKeys}. */
+    int MAX_LISTED_KEYS = 1 << 12;
+
     /**
      * @param traced whether the reply is to have a {@link Trace}
      */
@@ -31,6 +34,11 @@ public sealed interface ClientRequest extends Message.Request {
         /** One that is not traced. */
         public Get(long id, long epoch, long deadlineNanos, Key key, @Nullable Level level) {
             this(id, epoch, deadlineNanos, key, level, false);
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return List.of(key);
         }
     }
 
@@ -65,6 +73,11 @@ public sealed interface ClientRequest extends Message.Request {
                 @Nullable Level level) {
             this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, false, false, null);
         }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return List.of(key);
+        }
     }
 
     /**
@@ -86,6 +99,11 @@ public sealed interface ClientRequest extends Message.Request {
         /** A strict one that is not traced. */
         public Delete(long id, long epoch, long deadlineNanos, Key key, @Nullable Level level) {
             this(id, epoch, deadlineNanos, key, level, false, false, null);
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return List.of(key);
         }
     }
 
@@ -111,6 +129,11 @@ public sealed interface ClientRequest extends Message.Request {
         public GetAll part(List<Integer> places) {
             return new GetAll(
                     id, epoch, deadlineNanos, places.stream().map(keys::get).toList(), level, isUse);
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return keys;
         }
     }
 
@@ -159,6 +182,11 @@ public sealed interface ClientRequest extends Message.Request {
                     sloppy,
                     origin);
         }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return entries.stream().map(Entry::key).toList();
+        }
     }
 
     /**
@@ -180,6 +208,11 @@ public sealed interface ClientRequest extends Message.Request {
         /** One that is not traced, and sent once. */
         public Change(long id, long epoch, long deadlineNanos, Key key, AtomicOperation operation) {
             this(id, epoch, deadlineNanos, key, operation, false, null);
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return List.of(key);
         }
     }
 

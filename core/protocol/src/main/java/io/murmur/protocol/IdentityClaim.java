@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster whose ring the node has, null while it has none
  * @param address {@code host:port} where the node is reached
- * @param generation of the present life, see {@link EndpointDigest}
+ * @param generation of the present life, as gossip reports it
  * @param former generations of the lives before on the same data folder, the newest last; at most {@link #MAX_FORMER}
  * @param closed the newest of them that ended in order, after which the folder may have moved; 0 when none did
  */

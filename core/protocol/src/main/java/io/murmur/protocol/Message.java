@@ -1,31 +1,32 @@
 package io.murmur.protocol;
 
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
-import io.murmur.cluster.message.GossipMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.Publication;
-import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.TrackingMessage;
-import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.Key;
+import java.util.List;
 
 /**
- * Message between nodes, or between a client and a node. A reply carries the id of its request; ids are chosen by the sender of the request and unique among its
- * outstanding ones. Receivers must expect any message twice, late, or without a request they remember.
+ * A message between a client and a node, or between two nodes. A reply carries the id of its request, which the sender
+ * of the request chooses to be unique among its requests in flight. A receiver must tolerate duplicate and late
+ * messages, and replies to requests that it no longer knows.
+ *
+ * <p>The client protocol consists of the sealed families {@link Handshake}, {@link ClientRequest} and {@link
+ * ClientReply}. This interface is not sealed because the peer protocol adds its messages in another module, as the
+ * sealed family {@code PeerMessage}. There are no other implementations.
  */
-public sealed interface Message
-        permits Handshake, GossipMessage, RingMessage, Publication, TrackingMessage, Message.Request, Message.Reply {
+public interface Message {
 
     /** Joins a reply to its request; chosen by whoever asked. */
     long id();
 
+    /**
+     * Returns the keys that order this message on a connection. A short message may overtake a long one only if the two
+     * have no such key in common.
+     */
+    default List<Key> orderingKeys() {
+        return List.of();
+    }
+
     /** Asks for something before a deadline. */
-    sealed interface Request extends Message
-            permits ClientRequest, PeerRequest, StoreWrites, CompareDigests, SyncRequest {
+    interface Request extends Message {
 
         /**
          * The epoch the sender routed by: of a client's request that of its ring; between nodes, the epoch {@link
@@ -41,7 +42,7 @@ public sealed interface Message
     }
 
     /** Answers a request. */
-    sealed interface Reply extends Message permits ClientReply, PeerReply, WritesStored, DigestsCompared, SyncReply {
+    interface Reply extends Message {
 
         /** The epoch of the sender's ring: a greater one than the receiver's says that its ring is old. */
         long epoch();

@@ -1,7 +1,5 @@
 package io.murmur.transport;
 
-import io.murmur.cluster.message.GossipMessage;
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
@@ -96,7 +94,7 @@ public final class Connection {
         this.port = Integer.parseInt(address.substring(colon + 1));
         this.with = with;
         this.loop = loop;
-        this.codec = new MessageCodec(with.clock());
+        this.codec = with.codec().apply(with.clock());
         this.maxWaitingBytes = maxWaitingBytes;
         this.listener = listener;
         this.bootstrap = with.bootstrap().clone().group(loop).handler(new ChannelInitializer<>() {
@@ -331,14 +329,8 @@ public final class Connection {
                 listener.farewell();
             } else if (message instanceof Handshake.Hello) {
                 end(ctx, "it answered a greeting with a greeting: not a node's port", Obstacle.PASSING);
-            } else if (message instanceof Message.Request request) {
-                listener.received(request);
-            } else if (message instanceof Message.Reply reply) {
-                listener.received(reply);
-            } else if (message instanceof RingMessage ring) {
-                listener.received(ring);
-            } else if (message instanceof GossipMessage rumour) {
-                listener.received(rumour);
+            } else {
+                listener.received((Message) message);
             }
         }
 

@@ -1,11 +1,6 @@
 package io.murmur.transport;
 
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.Key;
-import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -24,9 +19,6 @@ final class LongMessages {
 
     /** So long is a part at most. */
     private static final int PART_BYTES = 256 << 10;
-
-    /** What all reports of changes concern. */
-    private static final List<Key> OF_REPORTS = List.of(Key.of("reports", ""));
 
     /** Some bytes that leave in a row. */
     record Piece(byte[] bytes, int from, int length) {
@@ -67,39 +59,8 @@ final class LongMessages {
         if (waiting.isEmpty()) {
             return false;
         }
-        List<Key> keys = keysOf(message);
+        List<Key> keys = message.orderingKeys();
         return !keys.isEmpty() && waiting.stream().anyMatch(before -> !Collections.disjoint(before.keys, keys));
-    }
-
-    private static List<Key> keysOf(Message message) {
-        if (message instanceof PeerRequest one) {
-            return List.of(one.key());
-        }
-        if (message instanceof StoreWrites many) {
-            return many.writes().stream().map(PeerRequest.Write::key).toList();
-        }
-        if (message instanceof CompareDigests many) {
-            return many.reads().stream().map(CompareDigests.Read::key).toList();
-        }
-        if (message instanceof ClientRequest.Get get) {
-            return List.of(get.key());
-        }
-        if (message instanceof ClientRequest.Put put) {
-            return List.of(put.key());
-        }
-        if (message instanceof ClientRequest.Delete delete) {
-            return List.of(delete.key());
-        }
-        if (message instanceof ClientRequest.Change change) {
-            return List.of(change.key());
-        }
-        if (message instanceof ClientRequest.GetAll all) {
-            return all.keys();
-        }
-        if (message instanceof ClientRequest.PutAll all) {
-            return all.entries().stream().map(ClientRequest.Entry::key).toList();
-        }
-        return message instanceof TrackingMessage.Changes ? OF_REPORTS : List.of();
     }
 
     /** Returns whether a frame has to leave in parts. */
@@ -109,7 +70,7 @@ final class LongMessages {
 
     /** Takes in a message that has been written to a frame. */
     void add(Message message, WireWriter frame) {
-        Waiting added = new Waiting(keysOf(message), new ArrayDeque<>());
+        Waiting added = new Waiting(message.orderingKeys(), new ArrayDeque<>());
         byte[] copied = frame.toByteArray();
         if (isLong(frame)) {
             int done = MessageCodec.HEADER_BYTES;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -30,7 +31,7 @@ class FrameDecoderTest {
     private static final int MAX_BODY_BYTES = 1000;
     private static final Message SMALL = new Handshake.Rejected("no");
 
-    private final MessageCodec codec = new MessageCodec(new SystemClock());
+    private final MessageCodec codec = new PeerMessageCodec(new SystemClock());
     private final EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(codec, MAX_BODY_BYTES));
 
     @Property(tries = 200, seed = "20261124")

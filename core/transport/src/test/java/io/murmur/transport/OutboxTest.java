@@ -6,6 +6,7 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
@@ -35,7 +36,7 @@ class OutboxTest {
     private static final Message SMALL = new Handshake.Rejected("no");
     private static final Message LARGE = new Handshake.Rejected("x".repeat(4000));
 
-    private final MessageCodec codec = new MessageCodec(new SystemClock());
+    private final MessageCodec codec = new PeerMessageCodec(new SystemClock());
     private final Socket socket = new Socket();
     private final EmbeddedChannel channel = new EmbeddedChannel(socket);
     private final Outbox outbox = new Outbox(channel, codec, new WireWriter(), MAX_WAITING_BYTES);

@@ -34,10 +34,12 @@ class ArchitectureTest {
     private static final JavaClasses CARELESS = new ClassFileImporter().importClasses(Careless.class);
 
     private static final List<String> PROTOCOL_MODULES =
-            List.of("kernel", "quorum", "gossip", "membership", "hinted-handoff", "anti-entropy", "engine");
+            List.of("core/model", "core/protocol", "core/cluster", "quorum", "gossip", "membership", "hinted-handoff", "anti-entropy", "engine");
 
     private static final DescribedPredicate<JavaClass> PROTOCOL = resideInAnyPackage(
-            "io.murmur.kernel..",
+            "io.murmur.model..",
+            "io.murmur.protocol..",
+            "io.murmur.cluster..",
             "io.murmur.quorum..",
             "io.murmur.gossip..",
             "io.murmur.membership..",
@@ -191,7 +193,7 @@ class ArchitectureTest {
         assertThat(MURMUR)
                 .extracting(JavaClass::getPackageName)
                 .contains(
-                        "io.murmur.kernel",
+                        "io.murmur.model",
                         "io.murmur.quorum",
                         "io.murmur.storage",
                         "io.murmur.client",

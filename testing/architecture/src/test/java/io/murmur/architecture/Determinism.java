@@ -21,7 +21,7 @@ import java.util.stream.BaseStream;
 
 /**
  * What would make two runs under one seed differ, or block an event loop: clocks, threads, locks, chance without a seed. Protocol code
- * gets time, threads and chance through the kernel's seams instead.
+ * gets time, threads and chance through injected interfaces instead.
  */
 final class Determinism {
 

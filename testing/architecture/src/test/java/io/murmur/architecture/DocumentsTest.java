@@ -2,7 +2,10 @@ package io.murmur.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.protocol.Message;
+import io.murmur.cluster.message.PeerMessage;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -39,7 +42,10 @@ class DocumentsTest {
     void everyMessageHasARowAndNoOtherHas() throws IOException {
         Set<String> rows = found(Pattern.compile("(?m)(?<=^\\| `)\\w+(?:\\.\\w+)?(?=` \\|)"), page("MESSAGES.md"));
 
-        assertThat(rows).isEqualTo(messages(Message.class).collect(Collectors.toCollection(TreeSet::new)));
+        assertThat(rows)
+                .isEqualTo(Stream.of(Handshake.class, ClientRequest.class, ClientReply.class, PeerMessage.class)
+                        .flatMap(DocumentsTest::messages)
+                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     private static Stream<String> messages(Class<?> type) {

@@ -2,12 +2,12 @@ package io.murmur.scenarios;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Uses;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;

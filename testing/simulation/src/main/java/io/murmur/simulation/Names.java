@@ -3,15 +3,12 @@ package io.murmur.simulation;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
-import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.Publication;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -23,7 +20,6 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -76,10 +72,7 @@ final class Names {
             case SyncRequest request -> of(request);
             case SyncReply reply -> of(reply);
             case RingMessage ring -> of(ring);
-            case Handshake handshake -> handshake.toString();
-            case GossipMessage gossip -> gossip.toString();
-            case Publication said -> said.toString();
-            case TrackingMessage tracking -> tracking.toString();
+            default -> message.toString();
         };
     }
 

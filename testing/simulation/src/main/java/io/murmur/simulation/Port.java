@@ -1,5 +1,6 @@
 package io.murmur.simulation;
 
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
@@ -24,7 +25,7 @@ final class Port {
     }
 
     void open(Clock clock, BiConsumer<NodeId, Message> receiver) {
-        plug = new Plug(new MessageCodec(clock), receiver);
+        plug = new Plug(new PeerMessageCodec(clock), receiver);
     }
 
     void close() {

@@ -12,7 +12,7 @@ import java.util.List;
  * @param epoch of the sender's ring
  * @param reads at most {@link #MAX_READS}
  */
-public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read> reads) implements Message.Request {
+public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read> reads) implements PeerMessage, Message.Request {
 
     /** One for each bit of a reply. */
     public static final int MAX_READS = Long.SIZE;
@@ -23,5 +23,10 @@ public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read>
     /** Returns the request that one of its reads stands for. */
     public PeerRequest.ReadDigest request(Read read) {
         return new PeerRequest.ReadDigest(read.id(), read.epoch(), deadlineNanos, read.key(), read.isUse());
+    }
+
+    @Override
+    public List<Key> orderingKeys() {
+        return reads.stream().map(Read::key).toList();
     }
 }

@@ -8,4 +8,4 @@ import io.murmur.protocol.Message;
  * @param same those that have found the expected digest, of a cell that is not {@linkplain PeerReply.Standing#UNSETTLED unsettled}
  * @param others those that get a reply of their own
  */
-public record DigestsCompared(long id, long epoch, long same, long others) implements Message.Reply {}
+public record DigestsCompared(long id, long epoch, long same, long others) implements PeerMessage, Message.Reply {}

@@ -1,7 +1,6 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.NodeId;
-import io.murmur.protocol.Message;
 import java.util.List;
 
 /**
@@ -11,7 +10,7 @@ import java.util.List;
  * <p>In every list of digests the sender's own comes first. A digest is news by itself: whoever knows of a smaller heartbeat takes it over
  * without asking, so attributes travel only when they have changed.
  */
-public sealed interface GossipMessage extends Message {
+public sealed interface GossipMessage extends PeerMessage {
 
     /** The most entries in any list of a message. */
     int MAX_ENTRIES = 10_000;

@@ -1,6 +1,6 @@
-package io.murmur.cluster;
+package io.murmur.cluster.message;
 
-import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.RingSource;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reply of an owner or a fallback node to a coordinator. */
-public sealed interface PeerReply extends Message.Reply {
+public sealed interface PeerReply extends PeerMessage, Message.Reply {
 
     /**
      * The cell is durable here.

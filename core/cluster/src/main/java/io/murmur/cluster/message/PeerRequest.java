@@ -10,10 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Request of a coordinator to an owner, and, in a sloppy quorum, to a fallback node. */
-public sealed interface PeerRequest extends Message.Request {
+public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
     /** The key, which says whose request it is. */
     Key key();
+
+    @Override
+    default List<Key> orderingKeys() {
+        return List.of(key());
+    }
 
     /**
      * Write this cell to that key and answer when it is durable: a put, a delete or a read repair, all alike.

@@ -1,6 +1,5 @@
 package io.murmur.cluster.message;
 
-import io.murmur.protocol.Message;
 import java.util.Arrays;
 
 /**
@@ -12,7 +11,7 @@ import java.util.Arrays;
  * @param channel not to be changed
  * @param content not to be changed
  */
-public record Publication(long id, String cache, boolean isSharded, byte[] channel, byte[] content) implements Message {
+public record Publication(long id, String cache, boolean isSharded, byte[] channel, byte[] content) implements PeerMessage {
 
     /** For all. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {

@@ -2,14 +2,13 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
-import io.murmur.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Message by which nodes agree on rings and tell each other of them. The ring of each epoch is one decision of Paxos among the voters of the ring before
  * it; rings that are decided travel freely.
  */
-public sealed interface RingMessage extends Message {
+public sealed interface RingMessage extends PeerMessage {
 
     /** Phase 1a: will you hear of no ballot below this for the ring of that epoch? */
     record Prepare(long id, long epoch, Ballot ballot) implements RingMessage {}

@@ -1,6 +1,6 @@
 package io.murmur.cluster.message;
 
-import io.murmur.cluster.PeerCalls;
+import io.murmur.model.Key;
 import io.murmur.protocol.Message;
 import java.util.List;
 
@@ -13,4 +13,10 @@ import java.util.List;
  * @param writes at most {@link PeerCalls#MAX_PARTS}, whose ids are {@linkplain PeerCalls#partId parts} of this one
  */
 public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequest.Write> writes)
-        implements Message.Request {}
+        implements PeerMessage, Message.Request {
+
+    @Override
+    public List<Key> orderingKeys() {
+        return writes.stream().map(PeerRequest.Write::key).toList();
+    }
+}

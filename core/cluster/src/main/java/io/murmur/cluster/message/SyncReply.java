@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reply of an owner to a {@link SyncRequest}. */
-public sealed interface SyncReply extends Message.Reply {
+public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
     /** To Page and Cells, in key order. {@code more}: there may be further entries behind the last, of which there is one then. */
     record Entries(long id, long epoch, List<Entry> entries, boolean more) implements SyncReply {}

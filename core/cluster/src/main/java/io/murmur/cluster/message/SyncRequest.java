@@ -2,6 +2,7 @@ package io.murmur.cluster.message;
 
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.Key;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code leastReplicas} leaves out the keys of caches with fewer replicas than that: not every owner of a partition is one for these.
  */
-public sealed interface SyncRequest extends Message.Request {
+public sealed interface SyncRequest extends PeerMessage, Message.Request {
 
     /** Partitions in one {@link Roots} or {@link Purge}. */
     int MAX_PARTITIONS = 256;
@@ -21,7 +22,7 @@ public sealed interface SyncRequest extends Message.Request {
     int MAX_PUSHED = 1 << 12;
 
     /** Keys in the answer to one {@link Heads}. */
-    int MAX_HEADS = 1 << 12;
+    int MAX_HEADS = ClientRequest.MAX_LISTED_KEYS;
 
     /** A slot has no more leaves than two to this. */
     int MAX_LEAF_BITS = 12;

@@ -3,12 +3,11 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Message by which a node whose clients keep values, or follow a cache, learns from the owners that those have changed. */
-public sealed interface TrackingMessage extends Message {
+public sealed interface TrackingMessage extends PeerMessage {
 
     /**
      * Asks an owner to report each change to a key of these caches, for some seconds from now on.
@@ -43,7 +42,16 @@ public sealed interface TrackingMessage extends Message {
             List<Change> changes,
             List<Key> expired,
             AsOf asOf)
-            implements TrackingMessage {}
+            implements TrackingMessage {
+
+        /** Shared by all reports, which keeps them in order: a report that is overtaken would count as lost. */
+        private static final List<Key> ORDERING_KEYS = List.of(Key.of("reports", ""));
+
+        @Override
+        public List<Key> orderingKeys() {
+            return ORDERING_KEYS;
+        }
+    }
 
     /** In one {@link Changes}. */
     int MAX_CHANGES = 1 << 10;

@@ -1,6 +1,5 @@
 package io.murmur.cluster.message;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.protocol.Message;
 
 /**
@@ -8,7 +7,7 @@ import io.murmur.protocol.Message;
  *
  * @param stored a bit for each of those writes, by the {@linkplain PeerCalls#partOf part} that its id is
  */
-public record WritesStored(long id, long epoch, long stored) implements Message.Reply {
+public record WritesStored(long id, long epoch, long stored) implements PeerMessage, Message.Reply {
 
     /** Returns the reply that the bit of a part stands for. */
     public PeerReply.WriteReply replyTo(int part) {

@@ -1,8 +1,8 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.cluster.PeerCalls;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.WritesStored;

@@ -3,6 +3,7 @@ package io.murmur.cluster.wire;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.FieldCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.RingCodec;
@@ -10,7 +11,7 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 
 /** {@link RingMessage}s in bytes: the type, the id, and the message's own fields. */
-final class RingMessageCodec {
+public final class RingMessageCodec {
 
     private static final int PREPARE = 50;
     private static final int PROMISE = 51;
@@ -33,28 +34,28 @@ final class RingMessageCodec {
         if (message instanceof RingMessage.Prepare m) {
             begin(out, PREPARE, m);
             out.writeVarint(m.epoch());
-            RingCodec.writeBallot(out, m.ballot());
+            writeBallot(out, m.ballot());
         } else if (message instanceof RingMessage.Promise m) {
             begin(out, PROMISE, m);
             out.writeVarint(m.epoch());
-            RingCodec.writeBallot(out, m.ballot());
+            writeBallot(out, m.ballot());
             out.writeByte(m.accepted() == null ? 0 : 1);
             if (m.acceptedIn() != null && m.accepted() != null) {
-                RingCodec.writeBallot(out, m.acceptedIn());
+                writeBallot(out, m.acceptedIn());
                 RingCodec.writeRing(out, m.accepted());
             }
         } else if (message instanceof RingMessage.Accept m) {
             begin(out, ACCEPT, m);
-            RingCodec.writeBallot(out, m.ballot());
+            writeBallot(out, m.ballot());
             RingCodec.writeRing(out, m.ring());
         } else if (message instanceof RingMessage.Accepted m) {
             begin(out, ACCEPTED, m);
             out.writeVarint(m.epoch());
-            RingCodec.writeBallot(out, m.ballot());
+            writeBallot(out, m.ballot());
         } else if (message instanceof RingMessage.Outbid m) {
             begin(out, OUTBID, m);
             out.writeVarint(m.epoch());
-            RingCodec.writeBallot(out, m.promised());
+            writeBallot(out, m.promised());
         } else if (message instanceof RingMessage.Behind m) {
             begin(out, BEHIND, m);
             out.writeVarint(m.epoch());
@@ -87,18 +88,18 @@ final class RingMessageCodec {
     static RingMessage read(int type, WireReader in) {
         long id = in.readLong();
         return switch (type) {
-            case PREPARE -> new RingMessage.Prepare(id, in.readVarint(), RingCodec.readBallot(in));
+            case PREPARE -> new RingMessage.Prepare(id, in.readVarint(), readBallot(in));
             case PROMISE -> {
                 long epoch = in.readVarint();
-                Ballot ballot = RingCodec.readBallot(in);
+                Ballot ballot = readBallot(in);
                 boolean hasAccepted = in.readBoolean();
-                Ballot acceptedIn = hasAccepted ? RingCodec.readBallot(in) : null;
+                Ballot acceptedIn = hasAccepted ? readBallot(in) : null;
                 Ring accepted = hasAccepted ? RingCodec.readRing(in) : null;
                 yield new RingMessage.Promise(id, epoch, ballot, acceptedIn, accepted);
             }
-            case ACCEPT -> new RingMessage.Accept(id, RingCodec.readBallot(in), RingCodec.readRing(in));
-            case ACCEPTED -> new RingMessage.Accepted(id, in.readVarint(), RingCodec.readBallot(in));
-            case OUTBID -> new RingMessage.Outbid(id, in.readVarint(), RingCodec.readBallot(in));
+            case ACCEPT -> new RingMessage.Accept(id, readBallot(in), RingCodec.readRing(in));
+            case ACCEPTED -> new RingMessage.Accepted(id, in.readVarint(), readBallot(in));
+            case OUTBID -> new RingMessage.Outbid(id, in.readVarint(), readBallot(in));
             case BEHIND -> new RingMessage.Behind(id, in.readVarint());
             case ASK_RING -> new RingMessage.AskRing(id, in.readVarint());
             case DECIDED -> new RingMessage.Decided(id, RingCodec.readRing(in));
@@ -108,5 +109,18 @@ final class RingMessageCodec {
                         id, in.readVarint(), in.readBoolean() ? in.readText(FieldCodec.MAX_PROSE_BYTES) : null);
             default -> throw new MalformedException("not about rings: " + type);
         };
+    }
+
+    public static void writeBallot(WireWriter out, Ballot ballot) {
+        out.writeVarint(ballot.round());
+        CellCodec.writeNode(out, ballot.node());
+    }
+
+    public static Ballot readBallot(WireReader in) {
+        long round = in.readVarint();
+        if (round < 0) {
+            throw new MalformedException("a ballot of a negative round");
+        }
+        return new Ballot(round, CellCodec.readNode(in));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.message.GossipMessage;
-import io.murmur.kernel.SettableClock;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class GossipCodecTest {
 
-    private final MessageCodec codec = new MessageCodec(new SettableClock(0, 0));
+    private final MessageCodec codec = new PeerMessageCodec(new SettableClock(0, 0));
 
     @Provide
     Arbitrary<Message> gossip() {

@@ -3,7 +3,6 @@ package io.murmur.cluster.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.murmur.kernel.SettableClock;
 import io.murmur.model.Slots;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MalformedException;
@@ -27,7 +26,7 @@ class MalformedFramesTest {
 
     private static final int CASES_PER_SEED = 50_000;
 
-    private final MessageCodec codec = new MessageCodec(new SettableClock(0, 0));
+    private final MessageCodec codec = new PeerMessageCodec(new SettableClock(0, 0));
     private final WireWriter out = new WireWriter();
 
     @ParameterizedTest

@@ -3,9 +3,9 @@ package io.murmur.cluster.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.kernel.SettableClock;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
@@ -44,10 +44,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageCodecTest {
 
     /** Two machines: their clocks have nothing to do with each other. */
-    private final MessageCodec sender = new MessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
+    private final MessageCodec sender = new PeerMessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
 
     private static final long RECEIVED_NANOS = -77_000_000_000_000L;
-    private final MessageCodec receiver = new MessageCodec(new SettableClock(RECEIVED_NANOS, 0));
+    private final MessageCodec receiver = new PeerMessageCodec(new SettableClock(RECEIVED_NANOS, 0));
 
     @Provide
     Arbitrary<Message> messages() {
@@ -56,7 +56,9 @@ class MessageCodecTest {
 
     @Test
     void everyKindOfMessageAndFailureIsGenerated() {
-        assertThat(names(Messages.byKind().keySet().stream())).isEqualTo(names(leaves(Message.class)));
+        assertThat(names(Messages.byKind().keySet().stream()))
+                .isEqualTo(names(Stream.of(Handshake.class, ClientRequest.class, ClientReply.class, PeerMessage.class)
+                        .flatMap(MessageCodecTest::leaves)));
         assertThat(names(Messages.failuresByKind().keySet().stream())).isEqualTo(names(leaves(Failure.class)));
         assertThat(names(Messages.operationsByKind().keySet().stream()))
                 .isEqualTo(names(leaves(AtomicOperation.class)));

@@ -1,16 +1,14 @@
 /**
- * Where keys live.
+ * Which nodes own which keys.
  *
  * <ul>
- *   <li>{@link io.murmur.model.Slots}: from a key to one of 16384 slots, as Redis Cluster does it.
- *   <li>{@link io.murmur.model.NodeId}, {@link io.murmur.model.ring.Member}: who takes part.
- *   <li>{@link io.murmur.model.ring.Ring}: from a slot to a partition and its owners, one immutable value per epoch.
- *   <li>{@link io.murmur.model.ring.RingPlanner}: from a ring and members to the next ring, in three steps over each
- *       {@link io.murmur.model.ring.Region}: {@link io.murmur.model.ring.Quotas}, how many partitions a node should own;
- *       {@link io.murmur.model.ring.Assignment}, which ones; {@link io.murmur.model.ring.Precedence}, in which order.
- *   <li>{@link io.murmur.model.ring.RingChange}: what may be asked of a ring; {@link io.murmur.model.ring.RingSteps}: from ring to ring
- *       while it is read and written, by way of a {@link io.murmur.model.ring.Transition}; {@link io.murmur.model.ring.Voters}: who
- *       decides.
+ *   <li>{@link Ring}: maps a slot to a partition and its owners; one immutable value per epoch. {@link Member} and {@link
+ *       ClusterId} identify its nodes and its cluster.
+ *   <li>{@link RingPlanner}: assigns partitions to members. For each region, {@code Quotas} decides how many partitions a
+ *       node owns, {@code Assignment} which ones, and {@code Precedence} the order of the owners.
+ *   <li>{@link RingChange}, {@link RingSteps}, {@link Transition}: how membership changes while the cluster serves
+ *       requests. {@link Voters}: the members that decide on the next ring.
+ *   <li>{@link CacheChange}, {@link CacheSteps}: how caches are created, altered and dropped.
  * </ul>
  */
 @NullMarked

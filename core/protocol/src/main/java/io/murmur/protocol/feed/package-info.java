@@ -1,10 +1,11 @@
 /**
- * What followers of a cache keep in that cache. Clients change it by atomic operations, and nodes show it.
+ * The state that change-feed consumers store in the cache that they consume. Clients update it with atomic operations, and
+ * nodes display it.
  *
  * <ul>
- *   <li>{@link io.murmur.protocol.feed.FollowerEntry}: the entries, with their keys and their text.
- *   <li>{@link io.murmur.protocol.feed.FollowerGroup}: which member of a group follows which keys, and how far.
- *   <li>{@link io.murmur.protocol.feed.SetAsideKey}: a key that could not be written behind.
+ *   <li>{@link FollowerEntry}: the keys and the text format of these entries.
+ *   <li>{@link FollowerGroup}: which member of a consumer group reads which keys, and its position.
+ *   <li>{@link SetAsideKey}: a key that write-behind failed to write.
  * </ul>
  */
 @NullMarked

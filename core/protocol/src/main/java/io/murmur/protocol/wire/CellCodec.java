@@ -59,11 +59,11 @@ public final class CellCodec {
         return new Digest(readVersion(in), in.readInt());
     }
 
-    static void writeCache(WireWriter out, String name) {
+    public static void writeCache(WireWriter out, String name) {
         out.writeText(name, MAX_CACHE_BYTES);
     }
 
-    static String readCache(WireReader in) {
+    public static String readCache(WireReader in) {
         return cacheName(in.readText(MAX_CACHE_BYTES));
     }
 
@@ -93,14 +93,14 @@ public final class CellCodec {
         return read;
     }
 
-    static void writeOptionalKey(WireWriter out, @Nullable Key key) {
+    public static void writeOptionalKey(WireWriter out, @Nullable Key key) {
         FieldCodec.writeBoolean(out, key != null);
         if (key != null) {
             writeKey(out, key);
         }
     }
 
-    static @Nullable Key readOptionalKey(WireReader in) {
+    public static @Nullable Key readOptionalKey(WireReader in) {
         return in.readBoolean() ? readKey(in) : null;
     }
 

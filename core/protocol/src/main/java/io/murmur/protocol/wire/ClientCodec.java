@@ -1,6 +1,5 @@
 package io.murmur.protocol.wire;
 
-import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
@@ -112,7 +111,7 @@ final class ClientCodec {
             CellCodec.writeCache(out, m.cache());
             out.writeCount(m.slot(), Slots.COUNT);
             CellCodec.writeOptionalKey(out, m.after());
-            out.writeCount(m.most(), SyncRequest.MAX_HEADS);
+            out.writeCount(m.most(), ClientRequest.MAX_LISTED_KEYS);
             FieldCodec.writeLevel(out, m.level());
             out.writeVarint(m.changedSinceMillis());
         } else if (request instanceof ClientRequest.GetChanges m) {
@@ -230,7 +229,7 @@ final class ClientCodec {
                         CellCodec.readCache(in),
                         in.readCount(Slots.COUNT),
                         CellCodec.readOptionalKey(in),
-                        in.readCount(SyncRequest.MAX_HEADS),
+                        in.readCount(ClientRequest.MAX_LISTED_KEYS),
                         FieldCodec.readLevel(in),
                         in.readVarint());
             case GET_CHANGES ->
@@ -297,7 +296,7 @@ final class ClientCodec {
             OperationCodec.write(out, changed);
         } else if (result instanceof ClientReply.Keys keys) {
             out.writeByte(KEYS);
-            out.writeCount(keys.live().size(), SyncRequest.MAX_HEADS);
+            out.writeCount(keys.live().size(), ClientRequest.MAX_LISTED_KEYS);
             keys.live().forEach(key -> CellCodec.writeKey(out, key));
             out.writeCount(keys.nextSlot() + 1, Slots.COUNT);
             CellCodec.writeOptionalKey(out, keys.after());
@@ -366,7 +365,7 @@ final class ClientCodec {
             case CHANGED -> OperationCodec.readChanged(in);
             case KEYS ->
                 new ClientReply.Keys(
-                        FieldCodec.readList(in, SyncRequest.MAX_HEADS, CellCodec::readKey),
+                        FieldCodec.readList(in, ClientRequest.MAX_LISTED_KEYS, CellCodec::readKey),
                         in.readCount(Slots.COUNT) - 1,
                         CellCodec.readOptionalKey(in));
             case CHANGED_KEYS -> readChangedKeys(in);

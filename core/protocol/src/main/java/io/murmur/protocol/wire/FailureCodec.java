@@ -3,11 +3,11 @@ package io.murmur.protocol.wire;
 import io.murmur.protocol.Failure;
 
 /** Codec of why a call has failed. */
-final class FailureCodec {
+public final class FailureCodec {
 
     private FailureCodec() {}
 
-    static void write(WireWriter out, Failure failure) {
+    public static void write(WireWriter out, Failure failure) {
         if (failure instanceof Failure.Unavailable f) {
             out.writeByte(0);
             out.writeCount(f.alive(), FieldCodec.MAX_OWNERS);
@@ -46,7 +46,7 @@ final class FailureCodec {
         }
     }
 
-    static Failure read(WireReader in) {
+    public static Failure read(WireReader in) {
         int kind = in.readByte();
         return switch (kind) {
             case 0 -> new Failure.Unavailable(in.readCount(FieldCodec.MAX_OWNERS), in.readCount(FieldCodec.MAX_OWNERS));

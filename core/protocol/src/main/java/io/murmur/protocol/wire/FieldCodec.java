@@ -9,13 +9,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Codec of fields that messages of several kinds have. */
-final class FieldCodec {
+public final class FieldCodec {
 
     /** The longest name of a cluster, a node or a client. */
     static final int MAX_NAME_BYTES = 255;
 
     /** The longest text for people. */
-    static final int MAX_PROSE_BYTES = 4096;
+    public static final int MAX_PROSE_BYTES = 4096;
 
     /** Bound on counts of owners: nobody owns a partition who is not a member. */
     static final int MAX_OWNERS = RingCodec.MAX_MEMBERS;
@@ -47,18 +47,18 @@ final class FieldCodec {
         return in.readBytes(Limits.VALUE_CEILING_BYTES);
     }
 
-    static void writeBoolean(WireWriter out, boolean value) {
+    public static void writeBoolean(WireWriter out, boolean value) {
         out.writeByte(value ? 1 : 0);
     }
 
-    static void writeOptionalVersion(WireWriter out, @Nullable Version version) {
+    public static void writeOptionalVersion(WireWriter out, @Nullable Version version) {
         out.writeByte(version == null ? 0 : 1);
         if (version != null) {
             CellCodec.writeVersion(out, version);
         }
     }
 
-    static @Nullable Version readOptionalVersion(WireReader in) {
+    public static @Nullable Version readOptionalVersion(WireReader in) {
         return in.readBoolean() ? CellCodec.readVersion(in) : null;
     }
 
@@ -93,7 +93,7 @@ final class FieldCodec {
         return NAMED_LEVELS.get(code - LEVEL_NAMED);
     }
 
-    static <T> List<T> readList(WireReader in, int most, Function<WireReader, T> one) {
+    public static <T> List<T> readList(WireReader in, int most, Function<WireReader, T> one) {
         int count = in.readCount(most);
         if (count == 0) {
             return List.of();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Codec of what requests and replies begin with, and of when a write began. The clock turns deadlines into what is left of them and back, since no
  * deadline means anything on another machine.
  */
-final class HeaderCodec {
+public final class HeaderCodec {
 
     /** The longest budget, about 35 minutes; a deadline further away travels as this. */
     private static final int MAX_BUDGET_MICROS = Integer.MAX_VALUE;
@@ -31,7 +31,7 @@ final class HeaderCodec {
     }
 
     /** Returns a codec for which it stays the present moment: the clock is read once for all requests in a message. */
-    HeaderCodec now() {
+    public HeaderCodec now() {
         long now = nanos.getAsLong();
         return new HeaderCodec(() -> now);
     }
@@ -41,7 +41,7 @@ final class HeaderCodec {
      *
      * @param cell the version of the cell that it goes with, or null
      */
-    void writeOrigin(WireWriter out, @Nullable Origin origin, @Nullable Version cell) {
+    public void writeOrigin(WireWriter out, @Nullable Origin origin, @Nullable Version cell) {
         if (origin == null) {
             out.writeByte(0);
             return;
@@ -55,8 +55,7 @@ final class HeaderCodec {
         out.writeCount(clamped(ageMicros), MAX_BUDGET_MICROS);
     }
 
-    @Nullable
-    Origin readOrigin(WireReader in, @Nullable Version cell) {
+    public @Nullable Origin readOrigin(WireReader in, @Nullable Version cell) {
         int flags = in.readByte();
         if (flags == 0) {
             return null;
@@ -70,7 +69,7 @@ final class HeaderCodec {
         return new Origin(version, sinceNanos, (flags & ORIGIN_AGAIN) != 0);
     }
 
-    void writeRequest(WireWriter out, int type, Message.Request request) {
+    public void writeRequest(WireWriter out, int type, Message.Request request) {
         out.writeByte(type);
         out.writeLong(request.id());
         out.writeVarint(request.epoch());
@@ -78,17 +77,17 @@ final class HeaderCodec {
         out.writeCount(clamped(budgetMicros), MAX_BUDGET_MICROS);
     }
 
-    static void writeReply(WireWriter out, int type, Message.Reply reply) {
+    public static void writeReply(WireWriter out, int type, Message.Reply reply) {
         out.writeByte(type);
         out.writeLong(reply.id());
         out.writeVarint(reply.epoch());
     }
 
-    long readDeadline(WireReader in) {
+    public long readDeadline(WireReader in) {
         return nanos.getAsLong() + in.readCount(MAX_BUDGET_MICROS) * 1000L;
     }
 
-    Origin readOperation(WireReader in) {
+    public Origin readOperation(WireReader in) {
         Origin operation = readOrigin(in, null);
         if (operation == null) {
             throw new MalformedException("an operation without a name");

@@ -1,24 +1,5 @@
 package io.murmur.protocol.wire;
 
-import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.DigestsCompared;
-import io.murmur.cluster.message.GossipMessage;
-import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.Publication;
-import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.TrackingMessage;
-import io.murmur.cluster.message.WritesStored;
-import io.murmur.cluster.wire.BatchCodec;
-import io.murmur.cluster.wire.GossipCodec;
-import io.murmur.cluster.wire.PeerCodec;
-import io.murmur.cluster.wire.PublicationCodec;
-import io.murmur.cluster.wire.RingMessageCodec;
-import io.murmur.cluster.wire.SyncCodec;
-import io.murmur.cluster.wire.TrackingCodec;
 import io.murmur.model.Clock;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -27,13 +8,16 @@ import io.murmur.protocol.Message;
 import java.util.zip.CRC32C;
 
 /**
- * Frames in bytes and back. The clock turns deadlines into budgets and back, since no deadline means anything on another machine.
+ * Encodes messages as frames and decodes them. This class knows the client protocol; nodes use a subclass that adds the
+ * peer protocol. A deadline travels as the remaining time, because monotonic clocks of different machines cannot be
+ * compared.
  *
- * <p>Reading anything but a whole, well-formed frame throws {@link MalformedException} and nothing else. Not for use by several threads.
+ * <p>Decoding anything but a complete, well-formed frame throws {@link MalformedException} and nothing else. Not
+ * thread-safe.
  */
-public final class MessageCodec {
+public class MessageCodec {
 
-    /** The newest protocol version this code speaks: 13 since writes travel in batches. */
+    /** The protocol version that this code speaks. */
     public static final int PROTOCOL = 13;
 
     /** Length and checksum. */
@@ -52,8 +36,13 @@ public final class MessageCodec {
     private final CRC32C crc = new CRC32C();
     private final WireReader reader = new WireReader(new byte[0]);
 
-    public MessageCodec(Clock clock) {
+    protected MessageCodec(Clock clock) {
         this.header = new HeaderCodec(clock);
+    }
+
+    /** Returns a codec for the client protocol only. */
+    public static MessageCodec forClient(Clock clock) {
+        return new MessageCodec(clock);
     }
 
     /**
@@ -121,35 +110,14 @@ public final class MessageCodec {
             ClientCodec.write(out, m, header);
         } else if (message instanceof ClientReply m) {
             ClientCodec.write(out, m);
-        } else if (message instanceof PeerRequest m) {
-            PeerCodec.write(out, m, header);
-        } else if (message instanceof PeerReply m) {
-            PeerCodec.write(out, m);
-        } else if (message instanceof StoreWrites m) {
-            BatchCodec.write(out, m, header);
-        } else if (message instanceof WritesStored m) {
-            BatchCodec.write(out, m);
-        } else if (message instanceof CompareDigests m) {
-            BatchCodec.write(out, m, header);
-        } else if (message instanceof DigestsCompared m) {
-            BatchCodec.write(out, m);
-        } else if (message instanceof RingMessage m) {
-            RingMessageCodec.write(out, m);
-        } else if (message instanceof SyncRequest m) {
-            header.writeRequest(out, SyncCodec.typeOf(m), m);
-            SyncCodec.write(out, m);
-        } else if (message instanceof SyncReply m) {
-            HeaderCodec.writeReply(out, SyncCodec.typeOf(m), m);
-            SyncCodec.write(out, m);
-        } else if (message instanceof GossipMessage m) {
-            GossipCodec.write(out, m);
-        } else if (message instanceof Publication m) {
-            PublicationCodec.write(out, m);
-        } else if (message instanceof TrackingMessage m) {
-            TrackingCodec.write(out, m);
         } else {
-            throw new IllegalStateException("unexpected: " + message);
+            writePeerMessage(message, out, header);
         }
+    }
+
+    /** Writes the body of a message that is not part of the client protocol. */
+    protected void writePeerMessage(Message message, WireWriter out, HeaderCodec headerCodec) {
+        throw new IllegalStateException("unexpected: " + message);
     }
 
     private Message readBody(WireReader in) {
@@ -157,39 +125,17 @@ public final class MessageCodec {
         if (ClientCodec.isRequest(type)) {
             return ClientCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
         }
-        if (PeerCodec.isRequest(type)) {
-            return PeerCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
-        }
-        if (PeerCodec.isReply(type)) {
-            return PeerCodec.readReply(type, in.readLong(), in.readVarint(), in);
-        }
         if (ClientCodec.isReply(type)) {
             return ClientCodec.readReply(type, in.readLong(), in.readVarint(), in);
-        }
-        if (BatchCodec.isType(type)) {
-            return BatchCodec.read(type, in, header);
-        }
-        if (type == PublicationCodec.TYPE) {
-            return PublicationCodec.read(in);
-        }
-        if (TrackingCodec.isType(type)) {
-            return TrackingCodec.read(type, in);
-        }
-        if (GossipCodec.isType(type)) {
-            return GossipCodec.read(type, in);
         }
         if (HandshakeCodec.isType(type)) {
             return HandshakeCodec.read(type, in);
         }
-        if (RingMessageCodec.isType(type)) {
-            return RingMessageCodec.read(type, in);
-        }
-        if (SyncCodec.isRequest(type)) {
-            return SyncCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in);
-        }
-        if (SyncCodec.isReply(type)) {
-            return SyncCodec.readReply(type, in.readLong(), in.readVarint(), in);
-        }
+        return readPeerMessage(type, in, header);
+    }
+
+    /** Reads the rest of a body whose type is not part of the client protocol. */
+    protected Message readPeerMessage(int type, WireReader in, HeaderCodec headerCodec) {
         throw new MalformedException("unknown type of message: " + type);
     }
 }

@@ -1,6 +1,5 @@
 package io.murmur.protocol.wire;
 
-import io.murmur.cluster.message.Ballot;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterId;
@@ -15,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Rings with their caches, their changes and ballots in bytes, on the wire and on disk alike; owners are written as places in the list of members. */
+/**
+ * Encodes rings, their caches and ring changes, for the wire and for files. An owner is written as its index in the list
+ * of members.
+ */
 public final class RingCodec {
 
     /** The most members a ring can have on the wire. */
@@ -228,19 +230,6 @@ public final class RingCodec {
         } catch (IllegalArgumentException e) {
             throw new MalformedException("not a change: " + e.getMessage());
         }
-    }
-
-    public static void writeBallot(WireWriter out, Ballot ballot) {
-        out.writeVarint(ballot.round());
-        CellCodec.writeNode(out, ballot.node());
-    }
-
-    public static Ballot readBallot(WireReader in) {
-        long round = in.readVarint();
-        if (round < 0) {
-            throw new MalformedException("a ballot of a negative round");
-        }
-        return new Ballot(round, CellCodec.readNode(in));
     }
 
     private static long zigzag(long value) {

@@ -1,5 +1,5 @@
 /**
- * How messages are said in bytes.
+ * The binary encoding of the client protocol, and the primitives that the peer protocol and the file formats reuse.
  *
  * <p>A frame is
  *
@@ -14,16 +14,11 @@
  * </pre>
  *
  * <ul>
- *   <li>{@link io.murmur.protocol.wire.WireWriter}, {@link io.murmur.protocol.wire.WireReader}: numbers, bytes and text.
- *   <li>{@link io.murmur.protocol.wire.CellCodec}: versions, keys and cells; the commit log and the tables use it as well.
- *   <li>{@link io.murmur.protocol.wire.RingCodec}: rings, their changes and ballots; on disk as well.
- *   <li>{@link io.murmur.cluster.wire.GossipCodec}: gossip, and how many bytes it takes.
- *   <li>{@link io.murmur.protocol.wire.MessageCodec}: frames. Each family of messages has a codec of its own: {@link
- *       io.murmur.protocol.wire.HandshakeCodec}, {@link io.murmur.protocol.wire.ClientCodec}, {@link io.murmur.cluster.wire.PeerCodec}, {@link
- *       io.murmur.cluster.wire.SyncCodec}, {@link io.murmur.cluster.wire.RingMessageCodec}, {@link io.murmur.cluster.wire.TrackingCodec} with its {@link io.murmur.cluster.wire.PackedChanges}.
- *   <li>{@link io.murmur.protocol.wire.HeaderCodec}, {@link io.murmur.protocol.wire.FieldCodec}, {@link io.murmur.protocol.wire.FailureCodec}, {@link
- *       io.murmur.protocol.wire.OperationCodec}, {@link io.murmur.protocol.wire.TraceCodec}: what messages of several families have.
- *   <li>{@link io.murmur.protocol.wire.MalformedException}: what reading throws, and all that it throws.
+ *   <li>{@link WireWriter}, {@link WireReader}: numbers, bytes and text.
+ *   <li>{@link MessageCodec}: frames. It delegates to {@code HandshakeCodec} and {@code ClientCodec}.
+ *   <li>{@link CellCodec}, {@link RingCodec}: versions, keys, cells and rings, in messages and in files.
+ *   <li>{@link HeaderCodec}, {@link FieldCodec}, {@link FailureCodec}: fields that several message families share.
+ *   <li>{@link MalformedException}: the only exception that decoding throws.
  * </ul>
  */
 @NullMarked

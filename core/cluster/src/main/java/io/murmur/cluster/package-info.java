@@ -1,0 +1,18 @@
+/**
+ * The interfaces through which the parts of a node reach each other and the outside world. The {@code node} module
+ * implements them with sockets, files and threads, and the simulator with a single event queue.
+ *
+ * <ul>
+ *   <li>{@link Loop}, {@link Timers}, {@link Backoff}: scheduling.
+ *   <li>{@link Network}: best-effort delivery of messages to other nodes.
+ *   <li>{@link Storage}: the durable cells of one replica, with {@link Promises}, {@link Uses}, {@link CellObserver},
+ *       {@link Rebuild} and {@link PurgeBoundaries}. {@link Disk}: the files below it.
+ *   <li>{@link Hints}: writes that are kept for unreachable replicas.
+ *   <li>{@link Liveness}, {@link RingSource}, {@link Caches}: a node's view of the cluster.
+ *   <li>{@link Fatal}: stops the node after an unrecoverable error.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.cluster;
+
+import org.jspecify.annotations.NullMarked;

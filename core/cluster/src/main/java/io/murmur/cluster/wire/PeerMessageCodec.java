@@ -1,0 +1,93 @@
+package io.murmur.cluster.wire;
+
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.Clock;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.HeaderCodec;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+
+/** The codec that nodes use: it adds the peer protocol to the client protocol. Not thread-safe. */
+public final class PeerMessageCodec extends MessageCodec {
+
+    public PeerMessageCodec(Clock clock) {
+        super(clock);
+    }
+
+    @Override
+    protected void writePeerMessage(Message message, WireWriter out, HeaderCodec header) {
+        if (message instanceof PeerRequest m) {
+            PeerCodec.write(out, m, header);
+        } else if (message instanceof PeerReply m) {
+            PeerCodec.write(out, m);
+        } else if (message instanceof StoreWrites m) {
+            BatchCodec.write(out, m, header);
+        } else if (message instanceof WritesStored m) {
+            BatchCodec.write(out, m);
+        } else if (message instanceof CompareDigests m) {
+            BatchCodec.write(out, m, header);
+        } else if (message instanceof DigestsCompared m) {
+            BatchCodec.write(out, m);
+        } else if (message instanceof RingMessage m) {
+            RingMessageCodec.write(out, m);
+        } else if (message instanceof SyncRequest m) {
+            header.writeRequest(out, SyncCodec.typeOf(m), m);
+            SyncCodec.write(out, m);
+        } else if (message instanceof SyncReply m) {
+            HeaderCodec.writeReply(out, SyncCodec.typeOf(m), m);
+            SyncCodec.write(out, m);
+        } else if (message instanceof GossipMessage m) {
+            GossipCodec.write(out, m);
+        } else if (message instanceof Publication m) {
+            PublicationCodec.write(out, m);
+        } else if (message instanceof TrackingMessage m) {
+            TrackingCodec.write(out, m);
+        } else {
+            super.writePeerMessage(message, out, header);
+        }
+    }
+
+    @Override
+    protected Message readPeerMessage(int type, WireReader in, HeaderCodec header) {
+        if (PeerCodec.isRequest(type)) {
+            return PeerCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
+        }
+        if (PeerCodec.isReply(type)) {
+            return PeerCodec.readReply(type, in.readLong(), in.readVarint(), in);
+        }
+        if (BatchCodec.isType(type)) {
+            return BatchCodec.read(type, in, header);
+        }
+        if (type == PublicationCodec.TYPE) {
+            return PublicationCodec.read(in);
+        }
+        if (TrackingCodec.isType(type)) {
+            return TrackingCodec.read(type, in);
+        }
+        if (GossipCodec.isType(type)) {
+            return GossipCodec.read(type, in);
+        }
+        if (RingMessageCodec.isType(type)) {
+            return RingMessageCodec.read(type, in);
+        }
+        if (SyncCodec.isRequest(type)) {
+            return SyncCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in);
+        }
+        if (SyncCodec.isReply(type)) {
+            return SyncCodec.readReply(type, in.readLong(), in.readVarint(), in);
+        }
+        return super.readPeerMessage(type, in, header);
+    }
+}
