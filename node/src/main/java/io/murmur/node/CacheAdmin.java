@@ -1,12 +1,12 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Caches;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.CacheWords;
 import io.murmur.protocol.ClientReply;

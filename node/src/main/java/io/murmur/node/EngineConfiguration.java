@@ -1,13 +1,13 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncSettings;
-import io.murmur.cluster.Caches;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.Membership;
 import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapShares;

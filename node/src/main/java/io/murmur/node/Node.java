@@ -1,6 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.message.Publication;
 import io.murmur.cluster.wire.PeerMessageCodec;
@@ -10,6 +9,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.engine.Interception;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.RespSettings;

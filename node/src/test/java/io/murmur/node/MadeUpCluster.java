@@ -1,7 +1,6 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncStatistics;
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -14,6 +13,7 @@ import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;

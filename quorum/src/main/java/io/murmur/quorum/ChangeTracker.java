@@ -1,6 +1,5 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
@@ -12,6 +11,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.Uses;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Caches;
 import org.jspecify.annotations.Nullable;
 
 /**

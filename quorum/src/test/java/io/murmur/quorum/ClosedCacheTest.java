@@ -5,13 +5,13 @@ import static io.murmur.quorum.Bench.WALL_MILLIS;
 import static io.murmur.quorum.Bench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;

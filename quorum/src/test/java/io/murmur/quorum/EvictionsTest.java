@@ -5,7 +5,6 @@ import static io.murmur.quorum.Bench.SELF;
 import static io.murmur.quorum.Bench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.Uses;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -17,6 +16,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.ArrayList;

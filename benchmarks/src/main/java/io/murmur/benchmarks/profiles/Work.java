@@ -78,7 +78,8 @@ enum Work {
         if (!method.isOf("io.murmur.")) {
             return LIBRARIES;
         }
-        if (method.isOf("io.murmur.kernel.wire.")
+        if (method.isOf("io.murmur.protocol.wire.")
+                || method.isOf("io.murmur.cluster.wire.")
                 || method.isOf("io.murmur.transport.FrameDecoder")
                 || method.isOf("io.murmur.node.redis.RequestDecoder")
                 || method.isOf("io.murmur.node.redis.ReplyWriter")) {
@@ -93,7 +94,7 @@ enum Work {
         if (method.isOf("io.murmur.storage.")) {
             return STORAGE;
         }
-        if (method.isOf("io.murmur.kernel.")) {
+        if (method.isOf("io.murmur.model.") || method.isOf("io.murmur.protocol.") || method.isOf("io.murmur.cluster.")) {
             return SHARED_TYPES;
         }
         if (method.isOf("io.murmur.transport.")) {

@@ -8,7 +8,7 @@
  *   <li>{@link Storage}: the durable cells of one replica, with {@link Promises}, {@link Uses}, {@link CellObserver},
  *       {@link Rebuild} and {@link PurgeBoundaries}. {@link Disk}: the files below it.
  *   <li>{@link Hints}: writes that are kept for unreachable replicas.
- *   <li>{@link Liveness}, {@link RingSource}, {@link Caches}: a node's view of the cluster.
+ *   <li>{@link Liveness}, {@link RingSource}: a node's view of the cluster.
  *   <li>{@link Fatal}: stops the node after an unrecoverable error.
  * </ul>
  */

@@ -1,6 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.EndpointAttributes;
@@ -30,6 +29,7 @@ import io.murmur.membership.RingStore;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;

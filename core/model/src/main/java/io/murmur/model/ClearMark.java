@@ -3,7 +3,7 @@ package io.murmur.model;
 /**
  * Mark that a cache has been cleared in a range of slots. It is a cell like any other, of a key of its own: so it is written, hinted, compared,
  * copied and rebuilt as all cells are. Whoever holds it hides, and in time drops, every cell of that cache in these slots whose version is not
- * greater, and answers for each such key with a tombstone of the mark's version ({@link io.murmur.cluster.Storage#read}).
+ * greater, and answers for each such key with a tombstone of the mark's version ({@code Storage.read}).
  *
  * <p>The key is in the range's first slot, and in a cache beside the one that is cleared, whose name no client can use. The mark never expires.
  */

@@ -1,7 +1,9 @@
-package io.murmur.model;
+package io.murmur.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;

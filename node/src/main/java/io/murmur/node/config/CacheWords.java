@@ -1,11 +1,11 @@
 package io.murmur.node.config;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
+import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

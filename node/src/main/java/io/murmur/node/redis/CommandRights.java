@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
 import java.util.List;

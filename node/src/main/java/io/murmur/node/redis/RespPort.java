@@ -2,7 +2,6 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.Publication;
 import io.murmur.engine.ClusterView;
@@ -19,6 +18,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.Control;

@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
@@ -12,6 +11,7 @@ import io.murmur.gossip.GossipSettings;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.IdentityJudge;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;

@@ -1,7 +1,6 @@
 package io.murmur.scenarios;
 
 import io.murmur.antientropy.SyncSettings;
-import io.murmur.cluster.Caches;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -32,6 +31,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;

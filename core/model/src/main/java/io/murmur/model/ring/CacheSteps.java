@@ -1,6 +1,5 @@
 package io.murmur.model.ring;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
 import java.util.SortedMap;
 import java.util.SortedSet;

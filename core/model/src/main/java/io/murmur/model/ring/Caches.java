@@ -1,9 +1,9 @@
-package io.murmur.cluster;
+package io.murmur.model.ring;
 
+import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
-import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -8,7 +8,8 @@
  *       node owns, {@code Assignment} which ones, and {@code Precedence} the order of the owners.
  *   <li>{@link RingChange}, {@link RingSteps}, {@link Transition}: how membership changes while the cluster serves
  *       requests. {@link Voters}: the members that decide on the next ring.
- *   <li>{@link CacheChange}, {@link CacheSteps}: how caches are created, altered and dropped.
+ *   <li>{@link CacheChange}, {@link CacheSteps}: how caches are created, altered and dropped. {@link Caches}: the
+ *       caches that a node currently knows.
  * </ul>
  */
 @NullMarked

@@ -2,9 +2,9 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpRefusal;
 import java.util.Collection;

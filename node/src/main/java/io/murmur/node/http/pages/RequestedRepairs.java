@@ -1,10 +1,10 @@
 package io.murmur.node.http.pages;
 
 import io.murmur.antientropy.RepairOutcome;
-import io.murmur.cluster.Caches;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.util.ArrayList;

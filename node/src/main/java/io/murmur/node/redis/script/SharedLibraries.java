@@ -1,9 +1,9 @@
 package io.murmur.node.redis.script;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.redis.CommandCall;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.Keyspace;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.cluster.Caches;
 import io.murmur.engine.KeyCount;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
 import io.murmur.quorum.CacheUse;

@@ -1,8 +1,8 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Level;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.LevelWords;
 import io.murmur.node.redis.Levels;

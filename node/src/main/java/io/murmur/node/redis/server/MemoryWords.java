@@ -1,9 +1,9 @@
 package io.murmur.node.redis.server;
 
 import com.google.common.math.LongMath;
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.redis.CommandRefusal;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.Level;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.CommandCall;

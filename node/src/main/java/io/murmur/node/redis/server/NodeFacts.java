@@ -1,8 +1,8 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.cluster.Caches;
 import io.murmur.engine.KeyCount;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.quorum.CacheUse;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.cluster.Caches;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.redis.CommandCall;
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.Reply;
