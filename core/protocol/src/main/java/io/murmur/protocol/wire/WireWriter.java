@@ -194,7 +194,7 @@ public final class WireWriter {
     }
 
     /** Writes all that another writer has, which shares nothing. */
-    void writeAll(WireWriter other) {
+    public void writeAll(WireWriter other) {
         ensure(other.size);
         System.arraycopy(other.bytes, 0, bytes, size, other.size);
         size += other.size;
