@@ -1,10 +1,10 @@
 package io.murmur.node;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.model.Key;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.security.Right;
 import io.murmur.security.User;
 import java.util.ArrayList;

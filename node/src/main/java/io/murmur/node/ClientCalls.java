@@ -1,9 +1,9 @@
 package io.murmur.node;
 
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.security.User;
 import io.murmur.transport.BudgetShare;
 import io.murmur.transport.FrameDecoder;

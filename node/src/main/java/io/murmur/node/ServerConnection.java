@@ -1,16 +1,16 @@
 package io.murmur.node;
 
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Credentials;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.IdentityClaim;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MalformedException;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Credentials;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdentityClaim;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MalformedException;
 import io.murmur.security.Authenticator;
 import io.murmur.security.Security;
 import io.murmur.security.TlsEntrance;

@@ -12,7 +12,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.fixtures.RespClient;
-import io.murmur.kernel.CacheSettings;
+import io.murmur.model.CacheSettings;
 import io.murmur.node.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,19 +1,20 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Network;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.identity.Identity;
@@ -110,7 +111,7 @@ class NodeNetworkContractTest extends NetworkContract {
             links = new PeerLinks(
                     id,
                     loop,
-                    new Opening(() -> hello, server::objection, bootstrap, null, clock, new WireWriter()),
+                    new Opening(() -> hello, server::objection, bootstrap, null, clock, PeerMessageCodec::new, new WireWriter()),
                     new LongAdder(),
                     node -> false,
                     new PeerLinks.Listener() {

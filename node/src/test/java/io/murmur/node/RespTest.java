@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.fixtures.RespClient;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.Slots;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.redis.Command;
 import java.io.IOException;

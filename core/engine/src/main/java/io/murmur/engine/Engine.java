@@ -1,33 +1,33 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.EngineEnvironment.OfControl;
-import io.murmur.kernel.Loop;
-import io.murmur.kernel.RingSource;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.DigestsCompared;
-import io.murmur.kernel.message.EndpointAttributes;
-import io.murmur.kernel.message.GossipMessage;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.Publication;
-import io.murmur.kernel.message.RingMessage;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.SyncReply;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.message.WritesStored;
-import io.murmur.kernel.ring.CacheChange;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingChange;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
 import io.murmur.quorum.BudgetShares;
 import io.murmur.quorum.CasOutcome;
 import io.murmur.quorum.ChangeFunction;
@@ -412,6 +412,7 @@ public final class Engine implements Receiver {
             case Publication ignored -> LOG.error("a publication, which is for clients: {}", message);
             case ClientReply ignored -> LOG.error("a client's reply from a node: {}", message);
             case Handshake ignored -> LOG.error("a greeting behind the first: {}", message);
+            default -> throw new IllegalStateException("unexpected: " + message);
         }
     }
 

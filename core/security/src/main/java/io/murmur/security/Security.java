@@ -1,6 +1,7 @@
 package io.murmur.security;
 
-import io.murmur.kernel.Clock;
+import io.murmur.model.Clock;
+import io.murmur.node.config.SecuritySettings;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;

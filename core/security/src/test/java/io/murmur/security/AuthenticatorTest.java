@@ -2,7 +2,7 @@ package io.murmur.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import io.murmur.security.Authenticator.Verdict;
 import java.util.ArrayList;
 import java.util.List;

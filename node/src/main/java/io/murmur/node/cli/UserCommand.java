@@ -1,6 +1,6 @@
 package io.murmur.node.cli;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Users;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.murmur.node.http;
 
-import io.murmur.kernel.message.Credentials;
+import io.murmur.protocol.Credentials;
 import io.murmur.security.Authenticator.Verdict;
 import io.murmur.security.Right;
 import io.murmur.security.Security;

@@ -1,0 +1,115 @@
+package io.murmur.cluster.wire;
+
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Changes;
+import io.murmur.cluster.message.TrackingMessage.Held;
+import io.murmur.cluster.message.TrackingMessage.SlotRange;
+import io.murmur.cluster.message.TrackingMessage.Track;
+import io.murmur.model.Slots;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.FieldCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports of changed keys in bytes. */
+final class TrackingCodec {
+
+    private static final int TRACK = 91;
+    private static final int CHANGES = 92;
+
+    /** The low byte of a message's id is the shard that it is for. */
+    private static final int MAX_SHARDS = 256;
+
+    private TrackingCodec() {}
+
+    static boolean isType(int type) {
+        return type == TRACK || type == CHANGES;
+    }
+
+    static void write(WireWriter out, TrackingMessage message) {
+        if (message instanceof Track track) {
+            out.writeByte(TRACK);
+            out.writeLong(track.id());
+            out.writeCount(track.caches().size(), TrackingMessage.MAX_CACHES);
+            track.caches().forEach(cache -> CellCodec.writeCache(out, cache));
+            FieldCodec.writeBoolean(out, track.isForFollowers());
+            out.writeVarint(track.question());
+        } else if (message instanceof Changes changes) {
+            out.writeByte(CHANGES);
+            out.writeLong(changes.id());
+            out.writeLong(changes.stream());
+            out.writeCount(changes.shard(), MAX_SHARDS);
+            out.writeCount(changes.shards(), MAX_SHARDS);
+            out.writeVarint(changes.number());
+            out.writeCount(changes.changes().size(), TrackingMessage.MAX_CHANGES);
+            if (changes.changes() instanceof PackedChanges packed) {
+                packed.writeTo(out);
+            } else {
+                changes.changes().forEach(change -> write(out, change));
+            }
+            out.writeCount(changes.expired().size(), TrackingMessage.MAX_CHANGES);
+            changes.expired().forEach(key -> CellCodec.writeKey(out, key));
+            write(out, changes.asOf());
+        }
+    }
+
+    static void write(WireWriter out, Change change) {
+        CellCodec.writeKey(out, change.key());
+        CellCodec.writeVersion(out, change.version());
+        Held held = change.held();
+        FieldCodec.writeBoolean(out, held != null);
+        if (held != null) {
+            out.writeInt(held.checksum());
+            CellCodec.writeCell(out, held.cell());
+        }
+    }
+
+    private static void write(WireWriter out, AsOf asOf) {
+        out.writeVarint(asOf.question());
+        out.writeVarint(asOf.epoch());
+        out.writeCount(asOf.doubted().size(), TrackingMessage.MAX_CHANGES);
+        for (SlotRange slots : asOf.doubted()) {
+            out.writeCount(slots.first(), Slots.COUNT - 1);
+            out.writeCount(slots.last(), Slots.COUNT - 1);
+        }
+    }
+
+    static TrackingMessage read(int type, WireReader in) {
+        long id = in.readLong();
+        if (type == TRACK) {
+            int count = in.readCount(Math.min(TrackingMessage.MAX_CACHES, in.remaining()));
+            List<String> caches = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                caches.add(CellCodec.readCache(in));
+            }
+            return new Track(id, List.copyOf(caches), in.readBoolean(), in.readVarint());
+        }
+        return new Changes(
+                id,
+                in.readLong(),
+                in.readCount(MAX_SHARDS),
+                in.readCount(MAX_SHARDS),
+                in.readVarint(),
+                FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, TrackingCodec::readChange),
+                FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, CellCodec::readKey),
+                new AsOf(
+                        in.readVarint(),
+                        in.readVarint(),
+                        FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, TrackingCodec::readSlots)));
+    }
+
+    static Change readChange(WireReader in) {
+        return new Change(
+                CellCodec.readKey(in),
+                CellCodec.readVersion(in),
+                in.readBoolean() ? new Held(in.readInt(), CellCodec.readOptionalCell(in)) : null);
+    }
+
+    private static SlotRange readSlots(WireReader in) {
+        return new SlotRange(in.readCount(Slots.COUNT - 1), in.readCount(Slots.COUNT - 1));
+    }
+}
