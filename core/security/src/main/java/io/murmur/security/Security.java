@@ -1,7 +1,6 @@
 package io.murmur.security;
 
 import io.murmur.model.Clock;
-import io.murmur.node.config.SecuritySettings;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
