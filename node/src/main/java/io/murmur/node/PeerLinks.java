@@ -1,16 +1,18 @@
 package io.murmur.node;
 
-import io.murmur.kernel.Liveness;
-import io.murmur.kernel.Network;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.SyncRequest;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.netty.channel.EventLoop;
@@ -309,7 +311,8 @@ final class PeerLinks implements Network, Liveness {
         void received(Message message) {
             NodeId from = peer;
             boolean isClients = message instanceof ClientRequest || message instanceof ClientReply;
-            if (from == null || isClients || !mayGoBack(message)) {
+            boolean isNotice = message instanceof Publication || message instanceof TrackingMessage;
+            if (from == null || isClients || isNotice || !mayGoBack(message)) {
                 LOG.debug("{} sent on a link that is for replies: {}", address, message);
             } else {
                 listener.received(from, message);

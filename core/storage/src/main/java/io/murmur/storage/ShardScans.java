@@ -1,11 +1,11 @@
 package io.murmur.storage;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.Storage.ScanOutcome;
-import io.murmur.kernel.Storage.StorageFault;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.sstable.SsTableReads;
@@ -43,7 +43,7 @@ final class ShardScans {
         }
     }
 
-    /** Scans some slots, as {@link io.murmur.kernel.Storage#scan} has it. */
+    /** Scans some slots, as {@link io.murmur.cluster.Storage#scan} has it. */
     void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
         if (firstSlot < 0 || lastSlot >= Slots.COUNT || firstSlot > lastSlot || limit < 1) {
             throw new IllegalArgumentException("scan of slots " + firstSlot + ".." + lastSlot + ", limit " + limit);

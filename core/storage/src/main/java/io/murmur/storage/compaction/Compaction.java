@@ -1,7 +1,7 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.KeyHash;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;

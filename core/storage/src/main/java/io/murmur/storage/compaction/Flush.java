@@ -1,6 +1,6 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.kernel.Storage.Entry;
+import io.murmur.cluster.Storage.Entry;
 import io.murmur.storage.memtable.Memtable;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.runtime.BackgroundJobs;

@@ -1,9 +1,9 @@
 package io.murmur.storage.log;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.Storage.StorageFault;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Clock;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.murmur.storage.log;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.wire.MalformedException;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.protocol.wire.MalformedException;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.Quarantine;

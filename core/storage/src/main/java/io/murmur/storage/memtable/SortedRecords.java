@@ -1,6 +1,6 @@
 package io.murmur.storage.memtable;
 
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
 import java.util.Arrays;
 import java.util.Iterator;

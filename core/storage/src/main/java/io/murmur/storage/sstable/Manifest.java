@@ -1,7 +1,7 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Fatal;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
 import io.murmur.storage.file.CheckedFile;
 import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.log.CommitLog;

@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.kernel.Disk;
+import io.murmur.cluster.Disk;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;

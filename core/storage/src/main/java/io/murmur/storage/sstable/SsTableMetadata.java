@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.kernel.Disk;
+import io.murmur.cluster.Disk;
 import io.murmur.storage.cell.TombstoneTimes;
 import io.murmur.storage.file.DiskFiles;
 import java.io.ByteArrayOutputStream;

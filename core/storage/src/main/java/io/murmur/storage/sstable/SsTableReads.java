@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.kernel.Storage.StorageFault;
+import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreThreads;
 import java.io.IOException;

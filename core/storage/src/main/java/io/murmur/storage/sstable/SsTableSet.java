@@ -1,11 +1,11 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.kernel.Disk;
-import io.murmur.kernel.Storage.Entry;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
+import io.murmur.model.Slots;
 import io.murmur.storage.file.Quarantine;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.slot.SlotMetadata;

@@ -3,8 +3,8 @@ package io.murmur.storage.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.KeyHash;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;

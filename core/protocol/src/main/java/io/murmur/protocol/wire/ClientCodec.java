@@ -1,0 +1,375 @@
+package io.murmur.protocol.wire;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.ManageCache.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Codec of clients' requests and their replies. */
+final class ClientCodec {
+
+    private static final int GET = 10;
+    private static final int PUT = 11;
+    private static final int DELETE = 12;
+    private static final int GET_ALL = 13;
+    private static final int PUT_ALL = 14;
+    private static final int GET_RING = 15;
+    private static final int CHANGE = 16;
+    private static final int CLEAR = 17;
+    private static final int MANAGE_CACHE = 18;
+    private static final int GET_KEYS = 19;
+    private static final int ONE = 20;
+    private static final int MANY = 21;
+    private static final int RING_IS = 22;
+    private static final int GET_CHANGES = 23;
+    private static final int CACHES = 24;
+
+    /** Caches in one reply: far more than a ring and a configuration have together. */
+    private static final int MAX_LISTED = 1 << 16;
+
+    /** An action's code is its place here: append, never reorder. */
+    private static final List<Action> ACTIONS = List.of(Action.CREATE, Action.SET, Action.DROP, Action.LIST);
+
+    private ClientCodec() {}
+
+    private static Action readAction(WireReader in) {
+        int code = in.readByte();
+        if (code < 0 || code >= ACTIONS.size()) {
+            throw new MalformedException("unknown action on a cache: " + code);
+        }
+        return ACTIONS.get(code);
+    }
+
+    static boolean isRequest(int type) {
+        return (type >= GET && type <= GET_KEYS) || type == GET_CHANGES;
+    }
+
+    static boolean isReply(int type) {
+        return (type >= ONE && type <= RING_IS) || type == CACHES;
+    }
+
+    static void write(WireWriter out, ClientRequest request, HeaderCodec header) {
+        if (request instanceof ClientRequest.Get m) {
+            header.writeRequest(out, GET, m);
+            CellCodec.writeKey(out, m.key());
+            FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.traced());
+        } else if (request instanceof ClientRequest.Put m) {
+            header.writeRequest(out, PUT, m);
+            CellCodec.writeKey(out, m.key());
+            FieldCodec.writeValue(out, m.value());
+            out.writeVarint(m.timeToLiveMillis());
+            FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.sloppy());
+            FieldCodec.writeBoolean(out, m.traced());
+            header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.Delete m) {
+            header.writeRequest(out, DELETE, m);
+            CellCodec.writeKey(out, m.key());
+            FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.sloppy());
+            FieldCodec.writeBoolean(out, m.traced());
+            header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.GetAll m) {
+            header.writeRequest(out, GET_ALL, m);
+            out.writeCount(m.keys().size(), ClientRequest.MAX_BATCH);
+            for (Key key : m.keys()) {
+                CellCodec.writeKey(out, key);
+            }
+            FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.isUse());
+        } else if (request instanceof ClientRequest.PutAll m) {
+            header.writeRequest(out, PUT_ALL, m);
+            out.writeCount(m.entries().size(), ClientRequest.MAX_BATCH);
+            for (ClientRequest.Entry entry : m.entries()) {
+                CellCodec.writeKey(out, entry.key());
+                FieldCodec.writeValue(out, entry.value());
+            }
+            out.writeVarint(m.timeToLiveMillis());
+            FieldCodec.writeLevel(out, m.level());
+            FieldCodec.writeBoolean(out, m.sloppy());
+            header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.GetRing m) {
+            header.writeRequest(out, GET_RING, m);
+        } else if (request instanceof ClientRequest.Clear m) {
+            header.writeRequest(out, CLEAR, m);
+            CellCodec.writeCache(out, m.cache());
+            header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.ManageCache m) {
+            header.writeRequest(out, MANAGE_CACHE, m);
+            out.writeByte(ACTIONS.indexOf(m.action()));
+            CellCodec.writeCache(out, m.cache());
+            out.writeCount(m.settings().size(), ClientRequest.MAX_SETTINGS);
+            m.settings().forEach(setting -> out.writeText(setting, FieldCodec.MAX_NAME_BYTES));
+        } else if (request instanceof ClientRequest.GetKeys m) {
+            header.writeRequest(out, GET_KEYS, m);
+            CellCodec.writeCache(out, m.cache());
+            out.writeCount(m.slot(), Slots.COUNT);
+            CellCodec.writeOptionalKey(out, m.after());
+            out.writeCount(m.most(), ClientRequest.MAX_LISTED_KEYS);
+            FieldCodec.writeLevel(out, m.level());
+            out.writeVarint(m.changedSinceMillis());
+        } else if (request instanceof ClientRequest.GetChanges m) {
+            header.writeRequest(out, GET_CHANGES, m);
+            CellCodec.writeCache(out, m.cache());
+            out.writeLong(m.journal());
+            out.writeVarint(m.number());
+            out.writeCount(m.most(), ClientRequest.MAX_BATCH);
+            out.writeInt(m.shares());
+            FieldCodec.writeBoolean(out, m.refusesEviction());
+        } else if (request instanceof ClientRequest.Change m) {
+            header.writeRequest(out, CHANGE, m);
+            CellCodec.writeKey(out, m.key());
+            OperationCodec.write(out, m.operation());
+            FieldCodec.writeBoolean(out, m.traced());
+            header.writeOrigin(out, m.origin(), null);
+        } else {
+            throw new IllegalStateException("unexpected: " + request);
+        }
+    }
+
+    static void write(WireWriter out, ClientReply reply) {
+        if (reply instanceof ClientReply.One m) {
+            HeaderCodec.writeReply(out, ONE, m);
+            writeResult(out, m.result());
+            TraceCodec.write(out, m.trace());
+        } else if (reply instanceof ClientReply.Many m) {
+            HeaderCodec.writeReply(out, MANY, m);
+            out.writeCount(m.results().size(), ClientRequest.MAX_BATCH);
+            for (ClientReply.Result result : m.results()) {
+                writeResult(out, result);
+            }
+        } else if (reply instanceof ClientReply.RingReply m) {
+            HeaderCodec.writeReply(out, RING_IS, m);
+            RingCodec.writeRing(out, m.ring());
+            out.writeVarint(m.wallMillis());
+        } else if (reply instanceof ClientReply.CachesReply m) {
+            HeaderCodec.writeReply(out, CACHES, m);
+            out.writeCount(m.caches().size(), MAX_LISTED);
+            m.caches().forEach(cache -> CacheSettingsCodec.write(out, cache));
+        } else {
+            throw new IllegalStateException("unexpected: " + reply);
+        }
+    }
+
+    static ClientRequest readRequest(int type, long id, long epoch, long deadline, WireReader in, HeaderCodec header) {
+        return switch (type) {
+            case GET ->
+                new ClientRequest.Get(
+                        id, epoch, deadline, CellCodec.readKey(in), FieldCodec.readLevel(in), in.readBoolean());
+            case PUT ->
+                new ClientRequest.Put(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readKey(in),
+                        FieldCodec.readValue(in),
+                        in.readVarint(),
+                        FieldCodec.readLevel(in),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        header.readOrigin(in, null));
+            case DELETE ->
+                new ClientRequest.Delete(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readKey(in),
+                        FieldCodec.readLevel(in),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        header.readOrigin(in, null));
+            case GET_ALL -> {
+                int count = in.readCount(ClientRequest.MAX_BATCH);
+                List<Key> keys = new ArrayList<>();
+                for (int i = 0; i < count; i++) {
+                    keys.add(CellCodec.readKey(in));
+                }
+                yield new ClientRequest.GetAll(
+                        id, epoch, deadline, List.copyOf(keys), FieldCodec.readLevel(in), in.readBoolean());
+            }
+            case PUT_ALL -> {
+                int count = in.readCount(ClientRequest.MAX_BATCH);
+                List<ClientRequest.Entry> entries = new ArrayList<>();
+                for (int i = 0; i < count; i++) {
+                    entries.add(new ClientRequest.Entry(CellCodec.readKey(in), FieldCodec.readValue(in)));
+                }
+                yield new ClientRequest.PutAll(
+                        id,
+                        epoch,
+                        deadline,
+                        List.copyOf(entries),
+                        in.readVarint(),
+                        FieldCodec.readLevel(in),
+                        in.readBoolean(),
+                        header.readOrigin(in, null));
+            }
+            case GET_RING -> new ClientRequest.GetRing(id, epoch, deadline);
+            case CLEAR ->
+                new ClientRequest.Clear(id, epoch, deadline, CellCodec.readCache(in), header.readOrigin(in, null));
+            case MANAGE_CACHE ->
+                new ClientRequest.ManageCache(
+                        id,
+                        epoch,
+                        deadline,
+                        readAction(in),
+                        CellCodec.readCache(in),
+                        FieldCodec.readList(
+                                in, ClientRequest.MAX_SETTINGS, one -> one.readText(FieldCodec.MAX_NAME_BYTES)));
+            case GET_KEYS ->
+                new ClientRequest.GetKeys(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readCache(in),
+                        in.readCount(Slots.COUNT),
+                        CellCodec.readOptionalKey(in),
+                        in.readCount(ClientRequest.MAX_LISTED_KEYS),
+                        FieldCodec.readLevel(in),
+                        in.readVarint());
+            case GET_CHANGES ->
+                new ClientRequest.GetChanges(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readCache(in),
+                        in.readLong(),
+                        in.readVarint(),
+                        in.readCount(ClientRequest.MAX_BATCH),
+                        in.readInt(),
+                        in.readBoolean());
+            case CHANGE ->
+                new ClientRequest.Change(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readKey(in),
+                        OperationCodec.read(in),
+                        in.readBoolean(),
+                        header.readOrigin(in, null));
+            default -> throw new MalformedException("not a request: " + type);
+        };
+    }
+
+    static ClientReply readReply(int type, long id, long epoch, WireReader in) {
+        return switch (type) {
+            case ONE -> new ClientReply.One(id, epoch, readResult(in), TraceCodec.read(in));
+            case MANY -> {
+                int count = in.readCount(ClientRequest.MAX_BATCH);
+                List<ClientReply.Result> results = new ArrayList<>();
+                for (int i = 0; i < count; i++) {
+                    results.add(readResult(in));
+                }
+                yield new ClientReply.Many(id, epoch, List.copyOf(results));
+            }
+            case RING_IS -> new ClientReply.RingReply(id, epoch, RingCodec.readRing(in), in.readVarint());
+            case CACHES ->
+                new ClientReply.CachesReply(id, epoch, FieldCodec.readList(in, MAX_LISTED, CacheSettingsCodec::read));
+            default -> throw new MalformedException("not a reply: " + type);
+        };
+    }
+
+    private static final int VALUE = 0;
+    private static final int WRITTEN = 1;
+    private static final int FAILED = 2;
+    private static final int CHANGED = 3;
+    private static final int KEYS = 4;
+    private static final int CHANGED_KEYS = 5;
+
+    private static void writeResult(WireWriter out, ClientReply.Result result) {
+        if (result instanceof ClientReply.Value value) {
+            out.writeByte(VALUE);
+            writeValue(out, value);
+        } else if (result instanceof ClientReply.Written written) {
+            out.writeByte(WRITTEN);
+            CellCodec.writeVersion(out, written.version());
+            out.writeCount(written.acknowledged(), FieldCodec.MAX_OWNERS);
+            out.writeCount(written.required(), FieldCodec.MAX_OWNERS);
+            out.writeCount(written.standIns(), FieldCodec.MAX_OWNERS);
+        } else if (result instanceof ClientReply.Changed changed) {
+            out.writeByte(CHANGED);
+            OperationCodec.write(out, changed);
+        } else if (result instanceof ClientReply.Keys keys) {
+            out.writeByte(KEYS);
+            out.writeCount(keys.live().size(), ClientRequest.MAX_LISTED_KEYS);
+            keys.live().forEach(key -> CellCodec.writeKey(out, key));
+            out.writeCount(keys.nextSlot() + 1, Slots.COUNT);
+            CellCodec.writeOptionalKey(out, keys.after());
+        } else if (result instanceof ClientReply.ChangedKeys changed) {
+            out.writeByte(CHANGED_KEYS);
+            out.writeLong(changed.journal());
+            out.writeVarint(changed.number());
+            out.writeVarint(changed.toldUntilMillis());
+            FieldCodec.writeBoolean(out, changed.isWhole());
+            out.writeCount(changed.keys().size(), ClientRequest.MAX_BATCH);
+            changed.keys().forEach(key -> CellCodec.writeKey(out, key));
+            for (Optional<ClientReply.Value> value : changed.values()) {
+                FieldCodec.writeBoolean(out, value.isPresent());
+                value.ifPresent(present -> writeValue(out, present));
+            }
+        } else if (result instanceof ClientReply.Failed failed) {
+            out.writeByte(FAILED);
+            FailureCodec.write(out, failed.failure());
+        } else {
+            throw new IllegalStateException("unexpected: " + result);
+        }
+    }
+
+    private static void writeValue(WireWriter out, ClientReply.Value value) {
+        CellCodec.writeCell(out, value.cell());
+        if (value.cell() == null) {
+            FieldCodec.writeOptionalVersion(out, value.seen());
+        }
+        out.writeCount(value.answered(), FieldCodec.MAX_OWNERS);
+    }
+
+    private static ClientReply.ChangedKeys readChangedKeys(WireReader in) {
+        long journal = in.readLong();
+        long number = in.readVarint();
+        long toldUntilMillis = in.readVarint();
+        boolean isWhole = in.readBoolean();
+        List<Key> keys = FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey);
+        List<Optional<ClientReply.Value>> values = new ArrayList<>(keys.size());
+        while (values.size() < keys.size()) {
+            values.add(in.readBoolean() ? Optional.of(readValue(in)) : Optional.empty());
+        }
+        return new ClientReply.ChangedKeys(journal, number, toldUntilMillis, isWhole, keys, values);
+    }
+
+    private static ClientReply.Value readValue(WireReader in) {
+        Cell cell = CellCodec.readOptionalCell(in);
+        if (cell instanceof Cell.Tombstone) {
+            throw new MalformedException("a tombstone as a value");
+        }
+        return cell instanceof Cell.Live live
+                ? new ClientReply.Value(live, live.version(), in.readCount(FieldCodec.MAX_OWNERS))
+                : new ClientReply.Value(null, FieldCodec.readOptionalVersion(in), in.readCount(FieldCodec.MAX_OWNERS));
+    }
+
+    private static ClientReply.Result readResult(WireReader in) {
+        int kind = in.readByte();
+        return switch (kind) {
+            case VALUE -> readValue(in);
+            case WRITTEN ->
+                new ClientReply.Written(
+                        CellCodec.readVersion(in),
+                        in.readCount(FieldCodec.MAX_OWNERS),
+                        in.readCount(FieldCodec.MAX_OWNERS),
+                        in.readCount(FieldCodec.MAX_OWNERS));
+            case FAILED -> new ClientReply.Failed(FailureCodec.read(in));
+            case CHANGED -> OperationCodec.readChanged(in);
+            case KEYS ->
+                new ClientReply.Keys(
+                        FieldCodec.readList(in, ClientRequest.MAX_LISTED_KEYS, CellCodec::readKey),
+                        in.readCount(Slots.COUNT) - 1,
+                        CellCodec.readOptionalKey(in));
+            case CHANGED_KEYS -> readChangedKeys(in);
+            default -> throw new MalformedException("unknown kind of result: " + kind);
+        };
+    }
+}
