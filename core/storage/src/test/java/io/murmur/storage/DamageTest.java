@@ -18,7 +18,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.simulation.SimulatedCrash;
-import io.murmur.storage.log.LogFormat;
+import io.murmur.storage.log.LogOffsets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -477,7 +477,7 @@ class DamageTest {
             bench.write(key(number), cell(number));
         }
         String segment = bench.files("log", ".log").get(1);
-        bench.disk.flipBit(segment, LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 5, 3);
+        bench.disk.flipBit(segment, LogOffsets.IN_FIRST_RECORD, 3);
 
         for (int life = 0; life < 3; life++) {
             bench.powerCut();
@@ -501,7 +501,7 @@ class DamageTest {
             bench = new SeededStore(TestSettings.logOnly());
             fillAll();
             String segment = bench.files("log", ".log").get(2);
-            bench.disk.flipBit(segment, LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 5, 3);
+            bench.disk.flipBit(segment, LogOffsets.IN_FIRST_RECORD, 3);
             bench.disk.crash();
             bench.disk.crashInside(call);
             try {
@@ -524,7 +524,7 @@ class DamageTest {
         bench = new SeededStore(TestSettings.logOnly());
         fillAll();
         String segment = bench.files("log", ".log").get(2);
-        bench.disk.flipBit(segment, LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 5, 3);
+        bench.disk.flipBit(segment, LogOffsets.IN_FIRST_RECORD, 3);
 
         bench.cramped.fill("tables/");
         assertThatThrownBy(bench::powerCut).isInstanceOf(IOException.class).hasMessageContaining("make room");

@@ -9,7 +9,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
-import io.murmur.storage.log.LogFormat;
+import io.murmur.storage.log.LogOffsets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,7 +148,7 @@ class FaultTest {
         }
         String segment = bench.files("log", ".log").get(0);
 
-        bench.disk.flipBit(segment, LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 5, 3);
+        bench.disk.flipBit(segment, LogOffsets.IN_FIRST_RECORD, 3);
         bench.powerCut();
 
         assertThat(bench.store.damage()).hasSize(1).first().asString().contains("log segment 1");

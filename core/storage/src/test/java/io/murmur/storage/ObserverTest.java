@@ -183,10 +183,10 @@ class ObserverTest {
 
         // Not newer than the tables: whether they know more is asked for the observer and for the answer.
         bench.write(key(3), live(5, 10));
-        assertThat(skips.sumThenReset()).isEqualTo(2);
+        assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(2);
 
         // Too large to be hot.
         bench.read(key(1));
-        assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(1);
+        assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(2 + 1);
     }
 }

@@ -16,7 +16,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
-import io.murmur.storage.slot.SlotMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -322,12 +321,12 @@ class PurgeTest {
     void aDamagedOrMissingLedgerKeepsTheStoreFromOpening() throws IOException {
         bench.raise(20);
 
-        bench.disk.flipBit(SlotMetadata.NAME, 20, 0);
+        bench.disk.flipBit("slots/slotMetadata", 20, 0);
         assertThatThrownBy(bench::powerCut)
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("metadata of the slots");
 
-        bench.disk.delete(SlotMetadata.NAME);
+        bench.disk.delete("slots/slotMetadata");
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("is missing");
     }
 

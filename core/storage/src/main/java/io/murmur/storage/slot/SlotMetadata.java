@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotMetadata {
 
-    static final String NAME = "slots/slotMetadata";
+    private static final String NAME = "slots/slotMetadata";
     private static final long MAGIC = 0x4D75_726D_536C_6F31L;
     private static final String REMEDY =
             ", so it is not known which deletions have been forgotten and what is still to be rebuilt;" + " restore "
