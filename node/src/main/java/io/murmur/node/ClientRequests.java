@@ -8,6 +8,7 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.message.Publication;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.node.control.CacheAdmin;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

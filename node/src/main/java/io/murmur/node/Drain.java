@@ -1,15 +1,18 @@
 package io.murmur.node;
 
 import io.murmur.engine.EngineShard;
+import io.murmur.kernel.Clock;
+import io.murmur.node.net.Server;
 import io.murmur.node.redis.RespServer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wait of a node that stops, for the calls that are on their way and the clients that have yet to leave. */
+/** Waits, during shutdown, until the requests in flight have completed and the clients have disconnected. */
 final class Drain {
 
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
@@ -20,27 +23,29 @@ final class Drain {
     /** So often is looked whether calls on their way have ended. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
-    private final Node node;
+    private final List<EngineShard> shards;
+    private final Clock clock;
     private final Server server;
     private final @Nullable RespServer redis;
 
-    Drain(Node node, Server server, @Nullable RespServer redis) {
-        this.node = node;
+    Drain(List<EngineShard> shards, Clock clock, Server server, @Nullable RespServer redis) {
+        this.shards = shards;
+        this.clock = clock;
         this.server = server;
         this.redis = redis;
     }
 
-    /** Waits until all calls are answered and clients have left, for as long as the configuration has it. Blocks. */
-    void await() {
-        CountDownLatch drained = new CountDownLatch(node.shards().size());
-        long now = node.clock().monotonicNanos();
-        long deadline = now + node.configuration().drainTimeout().toNanos();
+    /** Blocks until all requests are answered and all clients have disconnected, or the timeout expires. */
+    void await(Duration timeout) {
+        CountDownLatch drained = new CountDownLatch(shards.size());
+        long now = clock.monotonicNanos();
+        long deadline = now + timeout.toNanos();
         long clientsDeadline = Math.min(deadline, now + CLIENTS_LEAVE_NANOS);
-        for (EngineShard shard : node.shards()) {
+        for (EngineShard shard : shards) {
             shard.loop().execute(() -> checkDrained(shard, drained, clientsDeadline, deadline));
         }
         try {
-            if (!drained.await(node.configuration().drainTimeout().toMillis() + 1000, TimeUnit.MILLISECONDS)) {
+            if (!drained.await(timeout.toMillis() + 1000, TimeUnit.MILLISECONDS)) {
                 LOG.warn("gave up waiting for calls on their way");
             }
         } catch (InterruptedException e) {
@@ -50,7 +55,7 @@ final class Drain {
 
     /** While a client is there, another call may come. */
     private void checkDrained(EngineShard shard, CountDownLatch drained, long clientsDeadline, long deadline) {
-        long now = node.clock().monotonicNanos();
+        long now = clock.monotonicNanos();
         boolean hasClients = server.hasClients() || (redis != null && redis.count() > 0);
         boolean isAwaited = hasClients && now - clientsDeadline < 0;
         boolean isAnswering = redis != null && redis.isAnswering();

@@ -18,13 +18,24 @@ import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.RespSettings;
+import io.murmur.node.control.CacheAdmin;
+import io.murmur.node.control.Control;
+import io.murmur.node.control.LoadMeter;
+import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpAccess;
-import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.HttpServer;
+import io.murmur.node.http.Routes;
+import io.murmur.node.http.dashboard.DashboardFiles;
+import io.murmur.node.http.dashboard.DashboardPages;
 import io.murmur.node.http.pages.NodePages;
+import io.murmur.node.http.pages.NodeView;
 import io.murmur.node.memory.ByteBudget;
 import io.murmur.node.memory.HeapShares;
+import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.Server;
+import io.murmur.node.net.ShardLinks;
 import io.murmur.node.redis.RespPort;
+import io.murmur.node.redis.RespServer;
 import io.murmur.node.security.Security;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
@@ -65,7 +76,7 @@ import org.slf4j.LoggerFactory;
  * log, one for gossip and the ring, one that makes pages of what the others know, a few for table reads, flushes and compaction. None of
  * them is ever interrupted.
  */
-public final class Node implements AutoCloseable {
+public final class Node implements NodeView, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final int READING_THREADS = 2;
@@ -117,7 +128,6 @@ public final class Node implements AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
-            this.readiness = new Readiness(this, disk);
             this.security = configuration.security() == null
                     ? null
                     : Security.open(configuration.security(), configuration.name(), clock);
@@ -172,10 +182,11 @@ public final class Node implements AutoCloseable {
             LOG.info("recovered {} in {} ms as {}", configuration.data(), millis, self);
             // Flushes tell nobody; while nobody waits this is nothing.
             httpLoop().scheduleWithFixedDelay(requestBytes::lookAgain, 0, LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            this.readiness = new Readiness(configuration, self, engine, control, disk, pageThread, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
-                    NodePages.of(this),
+                    routes(),
                     new HttpAccess(token.secret().value(), token.where(), security),
                     HttpServer.Bounds.DEFAULT);
             http.listen(
@@ -204,7 +215,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** The index of the shard that a slot belongs to. */
+    @Override
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
     }
@@ -250,6 +261,12 @@ public final class Node implements AutoCloseable {
                 control.environment(new NettyLoop(controlLoop.next()), random()));
     }
 
+    private Routes routes() {
+        return NodePages.of(this)
+                .add(new DashboardFiles())
+                .add(new DashboardPages(this, httpLoop(), DashboardPages.TICK));
+    }
+
     private static Random random() {
         return new Random(new SecureRandom().nextLong());
     }
@@ -280,6 +297,7 @@ public final class Node implements AutoCloseable {
                 server);
     }
 
+    @Override
     public Engine engine() {
         return engine;
     }
@@ -296,7 +314,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Links of its shards to the other nodes. */
+    @Override
     public ShardLinks shardLinks() {
         return shardLinks;
     }
@@ -327,45 +345,37 @@ public final class Node implements AutoCloseable {
                 WireWriter.sharing());
     }
 
-    /** The loop of the HTTP port: the only one of its group. */
+    @Override
     public EventLoop httpLoop() {
         return acceptor.next();
     }
 
-    /** Makes pages: what a loop knows it tells as records, and goes on serving while texts are made of them. */
+    @Override
     public Executor pageThread() {
         return pageThread;
     }
 
-    /** A new one, for one who measures. */
+    @Override
     public LoadMeter loadMeter() {
         return new LoadMeter(engine.shards(), engine.store(), clock);
     }
 
-    @Nullable
-    public Ring ringIfFormed() {
+    @Override
+    public @Nullable Ring ringIfFormed() {
         return engine.ring();
     }
 
-    /** This node's ring. */
-    public Ring ringOrRefusal() throws HttpRefusal {
-        Ring ring = engine.ring();
-        if (ring == null) {
-            throw HttpRefusal.notYet("there is no ring yet");
-        }
-        return ring;
-    }
-
-    /** Returns the caches that there are. */
+    @Override
     public Caches caches() {
         return caches;
     }
 
-    /** Returns what makes, changes and drops them. */
+    @Override
     public CacheAdmin cacheAdmin() {
         return cacheAdmin;
     }
 
+    @Override
     public Control control() {
         return control;
     }
@@ -374,7 +384,7 @@ public final class Node implements AutoCloseable {
         return stopping.get();
     }
 
-    /** Returns whether clients may come, and why not. */
+    @Override
     public Readiness readiness() {
         return readiness;
     }
@@ -384,12 +394,12 @@ public final class Node implements AutoCloseable {
         return control.awaitMembership(timeout, unit);
     }
 
-    /** The port of the HTTP server, which may have been picked at start. */
+    @Override
     public int httpPort() {
         return http.port();
     }
 
-    /** The port for Redis clients, which may have been picked at start; 0 when there is none. */
+    @Override
     public int respPort() {
         return resp == null ? 0 : resp.server().port();
     }
@@ -399,39 +409,52 @@ public final class Node implements AutoCloseable {
         return resp;
     }
 
+    @Override
+    public @Nullable RespServer respServer() {
+        return resp == null ? null : resp.server();
+    }
+
     @Nullable
     public Security security() {
         return security;
     }
 
+    @Override
     public HttpServer http() {
         return http;
     }
 
+    @Override
     public NodeConfiguration configuration() {
         return configuration;
     }
 
+    @Override
     public NodeId self() {
         return self;
     }
 
+    @Override
     public Clock clock() {
         return clock;
     }
 
+    @Override
     public List<EngineShard> shards() {
         return engine.shards();
     }
 
+    @Override
     public ReplicaStore store() {
         return engine.store();
     }
 
+    @Override
     public Server server() {
         return server;
     }
 
+    @Override
     public long droppedMessages() {
         return droppedMessages.sum();
     }
@@ -449,7 +472,7 @@ public final class Node implements AutoCloseable {
         if (resp != null) {
             resp.drain();
         }
-        new Drain(this, server, resp == null ? null : resp.server()).await();
+        new Drain(shards(), clock, server, respServer()).await(configuration.drainTimeout());
         server.closeConnections();
         if (resp != null) {
             resp.closeConnections();

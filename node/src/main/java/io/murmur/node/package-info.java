@@ -1,23 +1,19 @@
 /**
- * The process: what binds the protocol to sockets, threads, files and the system's clocks.
+ * The server process: connects the engine to sockets, threads, files and the system clock.
  *
- * <p>In reading order:
+ * <p>{@link io.murmur.node.Node} creates the parts of a node and closes them in reverse order. The command line
+ * ({@code cli}) starts it. Dependencies point one way, from {@code Node} down this list:
  *
  * <ul>
- *   <li>{@link io.murmur.node.cli.Main}: the command line; {@link io.murmur.node.cli.NodeCommand} and its siblings: the commands.
- *   <li>{@link io.murmur.node.Node}: a running node, put together and taken apart.
- *   <li>{@link io.murmur.node.EngineConfiguration}, {@link io.murmur.node.NettyLoop}: what its {@link io.murmur.engine.Engine} runs on.
- *   <li>{@link io.murmur.node.Server}, {@link io.murmur.node.ServerConnection}: the port for nodes and clients.
- *   <li>{@link io.murmur.node.PeerLinks}: connections to the other nodes, and who is believed to be alive.
- *   <li>{@link io.murmur.node.Control}: the control loop's links, and what clients wait for; {@link io.murmur.storage.identity.Identity}: who this node is.
- *   <li>{@link io.murmur.node.http.pages.NodePages}: what operators see over HTTP ({@link io.murmur.node.http}): {@link io.murmur.node.http.pages.HealthPages},
- *       {@link io.murmur.node.http.pages.ClusterPages} (their content: {@link io.murmur.node.http.pages.ClusterJson}), {@link io.murmur.node.http.pages.RepairPages} ({@link
- *       io.murmur.node.http.pages.RepairJson}), {@link io.murmur.node.http.pages.RequestPages} ({@link io.murmur.node.http.pages.TraceJson}), {@link
- *       io.murmur.node.http.pages.MetricsPages} ({@link io.murmur.node.http.pages.Metrics}), {@link io.murmur.node.http.pages.ConfigPages}, {@link
- *       io.murmur.node.http.pages.ConnectionPages}, {@link io.murmur.node.http.pages.ProcessPages}; {@link
- *       io.murmur.node.http.pages.ChangeRequest}, {@link io.murmur.node.http.pages.RepairRequest}: what they may ask for.
- *   <li>{@link io.murmur.node.http.pages.RequestedRepairs}: partitions compared because an operator asked; {@link io.murmur.node.http.pages.TracedRead}: how a read of a key goes; {@link io.murmur.node.cli.TraceText}: that in words.
+ *   <li>{@code http.dashboard} and {@code http.pages}: the dashboard and the HTTP API, served by {@code http}.
+ *   <li>{@code control}: membership, readiness and cache administration.
+ *   <li>{@code net}: the port for Java clients and other nodes, and the outgoing connections to other nodes.
+ *   <li>{@code config}: the settings.
  * </ul>
+ *
+ * <p>The other classes here serve only {@code Node}. {@link io.murmur.node.EngineConfiguration} and
+ * {@link io.murmur.node.NettyLoop} provide the engine's settings and event loops, {@link io.murmur.node.ClientRequests}
+ * dispatches incoming messages, and {@link io.murmur.node.Drain} and {@link io.murmur.node.Teardown} implement shutdown.
  */
 @NullMarked
 package io.murmur.node;

@@ -15,6 +15,8 @@ import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.kernel.wire.WireWriter;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.ByteBudget;
+import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.Server;
 import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.identity.Identity;

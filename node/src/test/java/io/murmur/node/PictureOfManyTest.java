@@ -10,6 +10,7 @@ import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardFeed;
 import io.murmur.node.http.dashboard.DashboardFiles;
+import io.murmur.node.net.Server;
 import io.murmur.transport.Transport;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

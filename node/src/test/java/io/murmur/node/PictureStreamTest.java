@@ -8,6 +8,7 @@ import io.murmur.node.http.HttpAccess;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardPages;
+import io.murmur.node.net.Server;
 import io.murmur.transport.Transport;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;

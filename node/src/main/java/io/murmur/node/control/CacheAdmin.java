@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
@@ -61,7 +61,7 @@ public final class CacheAdmin {
     }
 
     /** @param loop runs what is looked at again */
-    CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
+    public CacheAdmin(Engine engine, Caches caches, Clock clock, ScheduledExecutorService loop) {
         this.engine = engine;
         this.caches = caches;
         this.clock = clock;
@@ -69,7 +69,7 @@ public final class CacheAdmin {
     }
 
     /** Returns the caches that can be used, those of the configuration first. */
-    CompletableFuture<List<CacheSettings>> list() {
+    public CompletableFuture<List<CacheSettings>> list() {
         return withRing(ring -> CompletableFuture.completedFuture(List.copyOf(caches.all())));
     }
 

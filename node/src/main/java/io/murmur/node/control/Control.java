@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
 import io.murmur.engine.EndedChange;
 import io.murmur.engine.Engine;
@@ -6,6 +6,7 @@ import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
 import io.murmur.kernel.Fatal;
+import io.murmur.kernel.Loop;
 import io.murmur.kernel.message.EndpointAttributes;
 import io.murmur.kernel.message.EndpointLoad;
 import io.murmur.kernel.message.EndpointStatus;
@@ -17,6 +18,9 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.net.OpenConnection;
+import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.Server;
 import io.murmur.storage.identity.Lives;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
@@ -97,7 +101,7 @@ public final class Control implements MembershipListener {
     }
 
     /** What the engine needs of this loop. */
-    EngineEnvironment.OfControl environment(NettyLoop controlLoop, RandomGenerator random) {
+    public EngineEnvironment.OfControl environment(Loop controlLoop, RandomGenerator random) {
         return new EngineEnvironment.OfControl(controlLoop, this::send, random, this::seeds, this::isConnected, null);
     }
 
@@ -110,7 +114,7 @@ public final class Control implements MembershipListener {
     }
 
     /** Opens the links and begins to gossip. */
-    void start(Opening opening, LongAdder dropped, Server wayBack, int httpPort, int respPort, LoadMeter meter) {
+    public void start(Opening opening, LongAdder dropped, Server wayBack, int httpPort, int respPort, LoadMeter meter) {
         Ring kept = engine.get().ring();
         if (kept != null && isMember(kept)) {
             member.countDown();
@@ -245,7 +249,7 @@ public final class Control implements MembershipListener {
     }
 
     /** Finds out whether a node that greets is the one that it says it is; see {@link Server.Judge}. */
-    void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> then) {
+    public void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> then) {
         run(() -> then.accept(
                 switch (membership().identities().judge(node, claim)) {
                     case HOLDER ->
@@ -263,7 +267,7 @@ public final class Control implements MembershipListener {
                 }));
     }
 
-    boolean awaitMembership(long timeout, TimeUnit unit) throws InterruptedException {
+    public boolean awaitMembership(long timeout, TimeUnit unit) throws InterruptedException {
         return member.await(timeout, unit);
     }
 
@@ -371,18 +375,18 @@ public final class Control implements MembershipListener {
     }
 
     /** Tells the others that this node stops, so that none waits for it. */
-    void farewell() {
+    public void farewell() {
         loop.submit(() -> membership().farewell()).awaitUninterruptibly();
     }
 
     /** Whether others know this node, in this life. From a thread that is no loop's. */
-    boolean isKnown() {
+    public boolean isKnown() {
         return loop.submit(() -> membership().identities().isKnown())
                 .awaitUninterruptibly()
                 .getNow();
     }
 
-    void close() {
+    public void close() {
         loop.submit(() -> {
                     membership().stop();
                     if (links != null) {

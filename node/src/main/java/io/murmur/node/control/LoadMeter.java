@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;

@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
 import io.murmur.engine.Engine;
 import io.murmur.kernel.Clock;

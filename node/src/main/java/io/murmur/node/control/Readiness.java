@@ -1,23 +1,50 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
+import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.Disk;
+import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.node.config.NodeConfiguration;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Readiness of a node for clients, and what keeps it from that. From any thread. */
+/** Determines whether a node is ready for clients, and if not, why. Thread-safe. */
 public final class Readiness {
 
-    private final Node node;
+    private final NodeConfiguration configuration;
+    private final NodeId self;
+    private final Engine engine;
+    private final Control control;
     private final Disk disk;
+    private final Executor diskThread;
+    private final BooleanSupplier isStopping;
 
-    Readiness(Node node, Disk disk) {
-        this.node = node;
+    /**
+     * Creates the readiness check of a node.
+     *
+     * @param diskThread runs the blocking check of free disk space
+     */
+    public Readiness(
+            NodeConfiguration configuration,
+            NodeId self,
+            Engine engine,
+            Control control,
+            Disk disk,
+            Executor diskThread,
+            BooleanSupplier isStopping) {
+        this.configuration = configuration;
+        this.self = self;
+        this.engine = engine;
+        this.control = control;
         this.disk = disk;
+        this.diskThread = diskThread;
+        this.isStopping = isStopping;
     }
 
     /** Whether clients may come: there is a ring, the data is there and whole, and the node is not stopping. */
@@ -28,20 +55,20 @@ public final class Readiness {
     /** Why clients may not come, or null when they may. */
     @Nullable
     public String whyNot() {
-        if (node.isStopping()) {
+        if (isStopping.getAsBoolean()) {
             return "stopping";
         }
-        Ring ring = node.engine().ring();
-        String awaited = node.control().awaitedByClients();
+        Ring ring = engine.ring();
+        String awaited = control.awaitedByClients();
         if (ring == null || awaited != null) {
             return awaited;
         }
-        if (ring.members().stream().noneMatch(member -> member.id().equals(node.self()))) {
-            return ring.member(node.self()) == null
-                    ? node.control().awaited()
+        if (ring.members().stream().noneMatch(member -> member.id().equals(self))) {
+            return ring.member(self) == null
+                    ? control.awaited()
                     : "joining: catching up with the partitions it is to own";
         }
-        List<String> damage = node.engine().store().damage();
+        List<String> damage = engine.store().damage();
         return damage.isEmpty() ? null : damage.get(0);
     }
 
@@ -54,22 +81,22 @@ public final class Readiness {
         return reason != null
                 ? CompletableFuture.completedFuture(Optional.of(reason))
                 : EngineShard.askEach(
-                                node.shards(),
+                                engine.shards(),
                                 shard -> shard.lacking(
-                                        node.configuration().partitions(),
-                                        node.shards().size()))
+                                        configuration.partitions(),
+                                        engine.shards().size()))
                         .thenApplyAsync(
                                 lacking -> lacking.stream()
                                         .flatMap(Optional::stream)
                                         .findFirst()
                                         .or(this::fullDisk),
-                                node.pageThread());
+                                diskThread);
     }
 
     /** Asks the disk, so on no loop. */
     private Optional<String> fullDisk() {
         try {
-            long floor = (long) (disk.totalBytes() * node.configuration().freeDiskFloor());
+            long floor = (long) (disk.totalBytes() * configuration.freeDiskFloor());
             return disk.freeBytes() < floor
                     ? Optional.of("the disk is full: less than " + (floor >> 20)
                             + " MiB are free (storage.free-disk-floor); make room")

@@ -3,12 +3,14 @@ package io.murmur.node.http;
 import io.murmur.node.security.TlsEntrance;
 import io.murmur.transport.TlsFailure;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMethod;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,12 +62,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private @Nullable HttpRequest asked;
     private long bodyBytes;
-    private HttpState state = HttpState.AWAITED;
+    private State state = State.AWAITED;
     private final TimeLimit limit;
     private @Nullable StreamedAnswer stream;
 
     /** Whether the stream goes to a user. */
     private boolean isUsers;
+
+    /** The state of the connection. */
+    private enum State {
+        /** Waiting for the first byte of a request. */
+        AWAITED,
+        /** Receiving a request. */
+        RECEIVING,
+        /** A request is complete, and its response has not been sent yet. */
+        ANSWERING,
+        /** Sending a streaming response; further input is discarded. */
+        STREAMING,
+        /** Closing; a last response may still be in flight. */
+        ENDED
+    }
 
     HttpConnection(HttpServer server, Channel channel) {
         this.server = server;
@@ -83,11 +100,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final class FirstByte extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-            if (state == HttpState.STREAMING || state == HttpState.ENDED) {
+            if (state == State.STREAMING || state == State.ENDED) {
                 ReferenceCountUtil.release(bytes);
                 return;
             }
-            if (state == HttpState.AWAITED) {
+            if (state == State.AWAITED) {
                 receiving();
             }
             ctx.fireChannelRead(bytes);
@@ -116,7 +133,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void awaited() {
-        state = HttpState.AWAITED;
+        state = State.AWAITED;
         server.awaits(this);
         limit.begin(server.bounds().idle(), () -> {
             LOG.debug("HTTP: {}: closed, since it asks nothing", channel.remoteAddress());
@@ -125,7 +142,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void receiving() {
-        state = HttpState.RECEIVING;
+        state = State.RECEIVING;
         Duration patience = server.bounds().request();
         limit.begin(
                 patience,
@@ -135,7 +152,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void end() {
-        state = HttpState.ENDED;
+        state = State.ENDED;
         waiting.clear();
         limit.end();
         server.closed(this);
@@ -176,7 +193,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
-        if (state == HttpState.ENDED || state == HttpState.STREAMING) {
+        if (state == State.ENDED || state == State.STREAMING) {
             return;
         }
         if (part instanceof HttpRequest request) {
@@ -226,7 +243,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** Whoever does not read answers is soon not read from, or cut off: the codec takes 128 requests at once. */
     private void inTurn(Runnable answer) {
-        if (state == HttpState.ANSWERING) {
+        if (state == State.ANSWERING) {
             waiting.add(answer);
             channel.config().setAutoRead(false);
         } else {
@@ -235,7 +252,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void answering(Runnable answer) {
-        state = HttpState.ANSWERING;
+        state = State.ANSWERING;
         server.hasAsked(this);
         Duration patience = server.bounds().answer();
         limit.begin(
@@ -248,14 +265,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** The former answer has left. */
     private void next() {
-        if (state != HttpState.ANSWERING) {
+        if (state != State.ANSWERING) {
             return;
         }
         Runnable answer = waiting.poll();
         if (answer != null) {
             // As a task of its own, since each would run within the former.
             channel.eventLoop().execute(() -> {
-                if (state == HttpState.ANSWERING) {
+                if (state == State.ANSWERING) {
                     answering(answer);
                 }
             });
@@ -305,7 +322,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         remote,
                         objection -> onLoop(() -> {
                             // Who has been told that it takes too long, or has left, must not find it done.
-                            if (state != HttpState.ANSWERING || answer.isGiven.get()) {
+                            if (state != State.ANSWERING || answer.isGiven.get()) {
                                 return;
                             }
                             if (objection != null) {
@@ -357,7 +374,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
         @Override
         public AnswerStream stream(String contentType) {
-            StreamedAnswer begun = new StreamedAnswer(HttpConnection.this, channel, limit, server.bounds());
+            StreamedAnswer begun = new StreamedAnswer();
             if (isGiven.compareAndSet(false, true)) {
                 onLoop(() -> begin(begun, head, contentType));
             } else {
@@ -383,7 +400,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    void onLoop(Runnable task) {
+    private void onLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
         } else {
@@ -392,7 +409,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void send(Response response, boolean keepAlive) {
-        if (state != HttpState.ANSWERING) {
+        if (state != State.ANSWERING) {
             return;
         }
         limit.begin(server.bounds().answer(), () -> {
@@ -411,7 +428,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     // ---- an answer that goes on
 
     private void begin(StreamedAnswer begun, HttpRequest head, String contentType) {
-        if (state != HttpState.ANSWERING) {
+        if (state != State.ANSWERING) {
             begun.ended();
             return;
         }
@@ -423,7 +440,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         begun.onClose(server::streamClosed);
-        state = HttpState.STREAMING;
+        state = State.STREAMING;
         limit.end();
         waiting.clear();
         stream = begun;
@@ -435,22 +452,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /** Returns whether an answer that goes on is being sent. */
-    boolean isStreaming() {
-        return state == HttpState.STREAMING;
-    }
-
     /** What was sent leaves, then the connection ends. */
-    void finish() {
-        if (state == HttpState.STREAMING) {
+    private void finish() {
+        if (state == State.STREAMING) {
             end();
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
             limit.begin(server.bounds().answer(), channel::close);
         }
     }
 
-    void drop(String why) {
-        if (state == HttpState.STREAMING) {
+    private void drop(String why) {
+        if (state == State.STREAMING) {
             server.refused(channel.remoteAddress(), "dropped: " + why);
             close();
         }
@@ -470,7 +482,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void failed(TlsFailure tls) {
-        if (state != HttpState.ENDED) {
+        if (state != State.ENDED) {
             server.refused(channel.remoteAddress(), tls.reason());
             close();
         }
@@ -489,5 +501,79 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             server.refused(channel.remoteAddress(), "closed: " + cause);
         }
         close();
+    }
+
+    /** A streaming response, such as server-sent events, that lasts until one side closes it. */
+    private final class StreamedAnswer implements AnswerStream {
+
+        private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
+        private final AtomicLong unread = new AtomicLong();
+
+        @Override
+        public void send(String text) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            long waits = unread.addAndGet(bytes.length);
+            if (!isOpen()) {
+                return;
+            }
+            if (waits > server.bounds().unreadBytes()) {
+                onLoop(() -> drop("it does not read: " + waits + " bytes wait for it"));
+            } else {
+                onLoop(() -> write(bytes, () -> {}));
+            }
+        }
+
+        @Override
+        public void send(String text, Runnable then) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            unread.addAndGet(bytes.length);
+            onLoop(() -> write(bytes, () -> channel.eventLoop().execute(then)));
+        }
+
+        private void write(byte[] bytes, Runnable then) {
+            if (state != State.STREAMING) {
+                return;
+            }
+            if (!limit.isRunning()) {
+                mindTheReader();
+            }
+            channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)))
+                    .addListener(written -> {
+                        long left = unread.addAndGet(-bytes.length);
+                        if (state == State.STREAMING) {
+                            limit.end();
+                            if (left > 0) {
+                                mindTheReader();
+                            }
+                            if (written.isSuccess()) {
+                                then.run();
+                            }
+                        }
+                    });
+        }
+
+        /** Whom little is sent is dropped as well, some time after it has ceased to read. */
+        private void mindTheReader() {
+            limit.begin(server.bounds().answer(), () -> drop("it does not read"));
+        }
+
+        @Override
+        public void onClose(Runnable then) {
+            closed.thenRun(then);
+        }
+
+        @Override
+        public boolean isOpen() {
+            return !closed.isDone();
+        }
+
+        @Override
+        public void close() {
+            onLoop(HttpConnection.this::finish);
+        }
+
+        void ended() {
+            closed.complete(null);
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.AtomicOperation;

@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 /**
  * State of a connection, for people.

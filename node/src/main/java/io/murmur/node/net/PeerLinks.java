@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import io.murmur.kernel.Liveness;
 import io.murmur.kernel.Network;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * takes its connections with it at once. While a connection is silent a second one is tried, and takes the first one's place once it is there:
  * after a cut it is there sooner than TCP sends again what was lost.
  */
-final class PeerLinks implements Network, Liveness {
+public final class PeerLinks implements Network, Liveness {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
 
@@ -62,7 +62,7 @@ final class PeerLinks implements Network, Liveness {
     private @Nullable ScheduledFuture<?> looking;
 
     /** What a loop is told; on the loop. */
-    interface Listener {
+    public interface Listener {
         /** From the own node, or from a peer on a connection of this loop. */
         void received(NodeId from, Message message);
 
@@ -74,7 +74,7 @@ final class PeerLinks implements Network, Liveness {
     }
 
     /** The connections that peers opened. */
-    interface WayBack {
+    public interface WayBack {
         /** Hands a message to one of this peer's connections; false when there is none. From any thread. */
         boolean answer(NodeId to, Message message);
     }
@@ -82,7 +82,7 @@ final class PeerLinks implements Network, Liveness {
     /**
      * @param isConvicted by the failure detector; asked on the loop
      */
-    PeerLinks(
+    public PeerLinks(
             NodeId self,
             EventLoop loop,
             Opening opening,
@@ -100,7 +100,7 @@ final class PeerLinks implements Network, Liveness {
     }
 
     /** Opens links to these addresses, those that are not open yet, and closes all others. On the loop. */
-    void connectTo(Collection<String> addresses) {
+    public void connectTo(Collection<String> addresses) {
         for (Link link : new ArrayList<>(byAddress.values())) {
             if (!addresses.contains(link.address)) {
                 byAddress.remove(link.address);
@@ -124,14 +124,14 @@ final class PeerLinks implements Network, Liveness {
     }
 
     /** Greets everybody again: this node has something new to say of itself. On the loop. */
-    void greetAgain() {
+    public void greetAgain() {
         for (Link link : byAddress.values()) {
             link.send(opening.hello().get());
         }
     }
 
     /** Closes all links for good. On the loop. */
-    void close() {
+    public void close() {
         connectTo(List.of());
         if (looking != null) {
             looking.cancel(false);
@@ -167,7 +167,7 @@ final class PeerLinks implements Network, Liveness {
     }
 
     /** How each link stands. On the loop. */
-    List<OpenConnection> seen() {
+    public List<OpenConnection> seen() {
         return byAddress.values().stream().map(Link::seen).toList();
     }
 

@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import io.murmur.engine.Receiver;
 import io.murmur.kernel.Clock;
@@ -74,7 +74,7 @@ public final class Server implements PeerLinks.WayBack {
     private volatile boolean draining;
 
     /** Decides whether a node that greets is the one that it says it is. */
-    interface Judge {
+    public interface Judge {
 
         /**
          * Called on any thread.
@@ -111,7 +111,7 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     /** Binds the port; connections are spread over the loops. */
-    void listen(EventLoopGroup acceptor, EventLoopGroup loops, Receiver receiver) throws IOException {
+    public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Receiver receiver) throws IOException {
         ServerBootstrap bootstrap = Listening.bootstrap(
                 acceptor,
                 loops,
@@ -250,7 +250,7 @@ public final class Server implements PeerLinks.WayBack {
 
     /** Why whoever welcomes this node like this is of another cluster, or null. From any thread. */
     @Nullable
-    String objection(Handshake.Welcome welcome) {
+    public String objection(Handshake.Welcome welcome) {
         return strangeness(welcome.cluster(), welcome.clusterId(), welcome.node());
     }
 
@@ -280,11 +280,11 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     /** This node has a ring now, and knows by it who is of another cluster. From any thread. */
-    void reviewPeers() {
+    public void reviewPeers() {
         connections.forEach(ServerConnection::reviewPeer);
     }
 
-    void countStranger() {
+    public void countStranger() {
         strangers.increment();
     }
 
@@ -305,7 +305,7 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     /** Who is connected may now do what the users' file says now. From any thread. */
-    void usersChanged() {
+    public void usersChanged() {
         connections.forEach(ServerConnection::reviewUser);
     }
 
@@ -325,7 +325,7 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     /** Takes no new connections from now on, and asks clients to hang up. */
-    void drain() {
+    public void drain() {
         draining = true;
         if (listening != null) {
             listening.close().awaitUninterruptibly();
@@ -334,7 +334,7 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     /** Whether a client is still there. */
-    boolean hasClients() {
+    public boolean hasClients() {
         return connections.stream().anyMatch(ServerConnection::isClients);
     }
 
@@ -342,7 +342,7 @@ public final class Server implements PeerLinks.WayBack {
         return draining;
     }
 
-    void closeConnections() {
+    public void closeConnections() {
         connections.forEach(ServerConnection::close);
     }
 }

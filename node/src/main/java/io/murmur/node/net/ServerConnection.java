@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import io.murmur.engine.Receiver;
 import io.murmur.kernel.message.ClientReply;

@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.ring.NodeId;
@@ -15,13 +15,13 @@ public final class ShardLinks {
     private final List<EventLoop> loops = new ArrayList<>();
 
     /** Adds those of the next shard; before any other method is called. */
-    void add(EventLoop loop, PeerLinks own) {
+    public void add(EventLoop loop, PeerLinks own) {
         loops.add(loop);
         links.add(own);
     }
 
     /** Has each shard's links lead to these addresses. From any thread. */
-    void connectTo(Set<String> addresses) {
+    public void connectTo(Set<String> addresses) {
         for (int index = 0; index < links.size(); index++) {
             PeerLinks own = links.get(index);
             loops.get(index).execute(() -> own.connectTo(addresses));
@@ -49,7 +49,7 @@ public final class ShardLinks {
     }
 
     /** Closes all, and waits for that. */
-    void close() {
+    public void close() {
         for (int index = 0; index < links.size(); index++) {
             loops.get(index).submit(links.get(index)::close).awaitUninterruptibly();
         }

@@ -186,7 +186,7 @@ public final class RespServer implements Clients {
         return commands;
     }
 
-    Statistics statistics() {
+    public Statistics statistics() {
         return statistics;
     }
 

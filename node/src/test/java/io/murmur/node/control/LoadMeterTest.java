@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.kernel.message.EndpointLoad;
+import io.murmur.node.TestCluster;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

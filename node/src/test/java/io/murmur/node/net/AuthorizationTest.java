@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

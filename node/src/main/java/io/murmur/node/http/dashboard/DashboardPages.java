@@ -5,14 +5,14 @@ import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.message.EndpointLoad;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.node.LoadMeter;
-import io.murmur.node.Node;
+import io.murmur.node.control.LoadMeter;
 import io.murmur.node.http.AnswerStream;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.PageRequest;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.pages.ClusterJson;
+import io.murmur.node.http.pages.NodeView;
 import io.murmur.node.http.pages.RepairJson;
 import io.murmur.quorum.CacheUse;
 import io.netty.channel.EventLoop;
@@ -44,7 +44,7 @@ public final class DashboardPages implements Pages {
     /** After how long a browser that has lost the node comes back. */
     private static final int RETRY_MILLIS = 1000;
 
-    private final Node node;
+    private final NodeView node;
     private final EventLoop loop;
     private final Duration tick;
     private final DashboardFeed feed;
@@ -64,7 +64,7 @@ public final class DashboardPages implements Pages {
      * @param loop of the HTTP port
      * @param tick from one look at the node to the next
      */
-    public DashboardPages(Node node, EventLoop loop, Duration tick) {
+    public DashboardPages(NodeView node, EventLoop loop, Duration tick) {
         this.node = node;
         this.loop = loop;
         this.tick = tick;

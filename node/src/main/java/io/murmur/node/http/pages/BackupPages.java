@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
-import io.murmur.node.Node;
 import io.murmur.node.backup.Snapshots;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;
@@ -31,7 +30,7 @@ final class BackupPages implements Pages {
     private final Snapshots snapshots;
     private final Executor pageThread;
 
-    BackupPages(Node node) {
+    BackupPages(NodeView node) {
         this.snapshots = new Snapshots(node.store(), node.configuration().data(), node.clock()::monotonicNanos);
         this.shards = node.shards();
         this.pageThread = node.pageThread();

@@ -4,9 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.CacheSettings;
-import io.murmur.node.CacheAdmin;
-import io.murmur.node.Node;
-import io.murmur.node.PrefixRemovals;
+import io.murmur.node.control.CacheAdmin;
+import io.murmur.node.control.PrefixRemovals;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.PageRequest;
@@ -23,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** Pages of the caches: to be looked at, and to be made, changed, cleared and dropped. */
 final class CachePages implements Pages {
 
-    private final Node node;
+    private final NodeView node;
     private final PrefixRemovals removals;
 
-    CachePages(Node node) {
+    CachePages(NodeView node) {
         this.node = node;
         this.removals = new PrefixRemovals(node.engine(), node.clock(), node.httpLoop());
     }

@@ -6,7 +6,6 @@ import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.RingChange;
-import io.murmur.node.Node;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.PageRequest;
@@ -21,10 +20,10 @@ import java.util.function.Function;
 /** The ring and the nodes: to be looked at, and to be changed. */
 final class ClusterPages implements Pages {
 
-    private final Node node;
+    private final NodeView node;
     private final ClusterJson json;
 
-    ClusterPages(Node node) {
+    ClusterPages(NodeView node) {
         this.node = node;
         this.json = new ClusterJson(node.configuration(), node.self());
     }

@@ -3,19 +3,18 @@ package io.murmur.node.http.pages;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.node.Control;
-import io.murmur.node.Node;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Said;
+import io.murmur.node.control.Control;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Routes;
 
 /** Pages of what this node goes by, and which release it is. */
 final class ConfigPages implements Pages {
 
-    private final Node node;
+    private final NodeView node;
 
-    ConfigPages(Node node) {
+    ConfigPages(NodeView node) {
         this.node = node;
     }
 
@@ -50,7 +49,7 @@ final class ConfigPages implements Pages {
             case DATA -> configuration.data().toAbsolutePath().normalize().toString();
             case ADVERTISED_HOST -> configuration.advertisedHost();
             case HTTP_PORT -> Integer.toString(node.httpPort());
-            case RESP_PORT -> node.resp() == null ? said.shown() : Integer.toString(node.respPort());
+            case RESP_PORT -> node.respServer() == null ? said.shown() : Integer.toString(node.respPort());
             case INITIAL_NODES -> Integer.toString(configuration.initialNodes());
             case SHARDS -> Integer.toString(configuration.shards());
             default -> said.shown();

@@ -3,11 +3,10 @@ package io.murmur.node.http.pages;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.node.Node;
-import io.murmur.node.OpenConnection;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.net.OpenConnection;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 /** Pages of who is connected. */
 final class ConnectionPages implements Pages {
 
-    private final Node node;
+    private final NodeView node;
 
-    ConnectionPages(Node node) {
+    ConnectionPages(NodeView node) {
         this.node = node;
     }
 

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.message.SyncReply.SlotDigest;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.node.Node;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DigestsPage {
 
-    private final Node node;
+    private final NodeView node;
     private @Nullable CompletableFuture<ObjectNode> underWay;
 
-    public DigestsPage(Node node) {
+    public DigestsPage(NodeView node) {
         this.node = node;
     }
 
@@ -38,7 +37,7 @@ public final class DigestsPage {
     }
 
     /** By partition; completes on the loop of the shard that was last. */
-    public static CompletableFuture<Map<Integer, SlotDigest>> digests(Node node, Ring ring) {
+    public static CompletableFuture<Map<Integer, SlotDigest>> digests(NodeView node, Ring ring) {
         List<CompletableFuture<Map<Integer, SlotDigest>>> found =
                 node.shards().stream().map(shard -> digests(node, ring, shard)).toList();
         return CompletableFuture.allOf(found.toArray(new CompletableFuture<?>[0]))
@@ -49,7 +48,7 @@ public final class DigestsPage {
                 });
     }
 
-    private static CompletableFuture<Map<Integer, SlotDigest>> digests(Node node, Ring ring, EngineShard shard) {
+    private static CompletableFuture<Map<Integer, SlotDigest>> digests(NodeView node, Ring ring, EngineShard shard) {
         int shards = node.shards().size();
         List<Integer> owned = IntStream.range(0, ring.partitions())
                 .filter(partition -> partition % shards == shard.index())

@@ -6,7 +6,6 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ChangePosition;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
-import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,13 +32,13 @@ final class FeedEvents {
     /** Without changes the position is sent so often: an old one would have its reader start over. */
     private static final long IDLE_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final Node node;
+    private final NodeView node;
     private final String cache;
     private final AnswerStream stream;
     private ChangePosition position;
     private long sentNanos;
 
-    FeedEvents(Node node, String cache, ChangePosition position, AnswerStream stream) {
+    FeedEvents(NodeView node, String cache, ChangePosition position, AnswerStream stream) {
         this.node = node;
         this.cache = cache;
         this.position = position;

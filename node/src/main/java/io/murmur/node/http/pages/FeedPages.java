@@ -1,7 +1,6 @@
 package io.murmur.node.http.pages;
 
 import io.murmur.kernel.message.ChangePosition;
-import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;
@@ -16,10 +15,10 @@ final class FeedPages implements Pages {
     /** Each holds the values of one read while its reader is slow. */
     private static final int MAX_FOLLOWERS = 8;
 
-    private final Node node;
+    private final NodeView node;
     private int followers;
 
-    FeedPages(Node node) {
+    FeedPages(NodeView node) {
         this.node = node;
     }
 

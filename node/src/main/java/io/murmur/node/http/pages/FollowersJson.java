@@ -9,7 +9,6 @@ import io.murmur.kernel.feed.FollowerEntry;
 import io.murmur.kernel.feed.FollowerGroup;
 import io.murmur.kernel.feed.SetAsideKey;
 import io.murmur.kernel.message.ClientReply;
-import io.murmur.node.Node;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,7 @@ final class FollowersJson {
     private FollowersJson() {}
 
     /** Returns {@code groups} and {@code setAside}; or {@code followersUnknown}, which says why they could not be read. */
-    static CompletableFuture<ObjectNode> of(Node node, String cache) {
+    static CompletableFuture<ObjectNode> of(NodeView node, String cache) {
         return read(node, FollowerEntry.groups(cache))
                 .thenCompose(names -> groups(node, cache, names))
                 .thenCombine(read(node, FollowerEntry.setAside(cache)), FollowersJson::page)
@@ -31,7 +30,7 @@ final class FollowersJson {
                                 Throwables.getRootCause(failure).getMessage()));
     }
 
-    private static CompletableFuture<ArrayNode> groups(Node node, String cache, List<String> names) {
+    private static CompletableFuture<ArrayNode> groups(NodeView node, String cache, List<String> names) {
         CompletableFuture<ArrayNode> lines = CompletableFuture.completedFuture(JsonNodeFactory.instance.arrayNode());
         for (String name : names) {
             lines = lines.thenCombine(
@@ -61,7 +60,7 @@ final class FollowersJson {
         return page;
     }
 
-    private static <T> CompletableFuture<T> read(Node node, FollowerEntry<T> entry) {
+    private static <T> CompletableFuture<T> read(NodeView node, FollowerEntry<T> entry) {
         return PageCalls.read(node, List.of(entry.key())).thenApply(results -> {
             if (results.getFirst() instanceof ClientReply.Failed failed) {
                 throw new IllegalStateException(failed.failure().message());

@@ -2,7 +2,6 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.node.Node;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.PageRequest;
 import io.murmur.node.http.Pages;
@@ -14,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Pages that say whether the process lives, and whether clients may come: for whoever restarts it, and for whoever sends them. */
 final class HealthPages implements Pages {
 
-    private final Node node;
+    private final NodeView node;
 
-    HealthPages(Node node) {
+    HealthPages(NodeView node) {
         this.node = node;
     }
 

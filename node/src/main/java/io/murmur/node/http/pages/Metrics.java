@@ -13,8 +13,7 @@ import io.murmur.kernel.Rebuild;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.node.Control;
-import io.murmur.node.Node;
+import io.murmur.node.control.Control;
 import io.murmur.node.redis.RespServer;
 import io.murmur.node.redis.Statistics;
 import io.murmur.quorum.CacheUse;
@@ -35,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 /** Metrics of a node, for Prometheus. What a loop knows it is asked for on that loop. */
 final class Metrics {
 
-    private final Node node;
+    private final NodeView node;
 
-    Metrics(Node node) {
+    Metrics(NodeView node) {
         this.node = node;
     }
 
@@ -116,8 +115,9 @@ final class Metrics {
                 "murmur_http_streams",
                 "Those of them whose answer goes on.",
                 node.http().streams());
-        if (node.resp() != null) {
-            redisClients(page, node.resp().server(), node.resp().statistics());
+        RespServer resp = node.respServer();
+        if (resp != null) {
+            redisClients(page, resp, resp.statistics());
         }
         ProcessMetrics.write(page);
         return page.toString();

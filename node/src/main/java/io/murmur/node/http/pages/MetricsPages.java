@@ -1,6 +1,5 @@
 package io.murmur.node.http.pages;
 
-import io.murmur.node.Node;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
@@ -10,7 +9,7 @@ final class MetricsPages implements Pages {
 
     private final Metrics metrics;
 
-    MetricsPages(Node node) {
+    MetricsPages(NodeView node) {
         this.metrics = new Metrics(node);
     }
 

@@ -4,7 +4,6 @@ import io.murmur.kernel.Level;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
-import io.murmur.node.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,7 @@ final class PageCalls {
      *
      * @param request made of its deadline
      */
-    static CompletableFuture<List<ClientReply.Result>> call(Node node, LongFunction<ClientRequest> request) {
+    static CompletableFuture<List<ClientReply.Result>> call(NodeView node, LongFunction<ClientRequest> request) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         long now = node.clock().monotonicNanos();
         node.engine().call(request.apply(now + TIMEOUT.toNanos()), now, node.httpLoop(), reply::complete);
@@ -34,7 +33,7 @@ final class PageCalls {
     }
 
     /** Reads keys at QUORUM. */
-    static CompletableFuture<List<ClientReply.Result>> read(Node node, List<Key> keys) {
+    static CompletableFuture<List<ClientReply.Result>> read(NodeView node, List<Key> keys) {
         return call(node, deadline -> new ClientRequest.GetAll(0, 0, deadline, keys, Level.QUORUM, false));
     }
 }

@@ -7,7 +7,6 @@ import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.node.Node;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;
@@ -33,12 +32,12 @@ import org.jspecify.annotations.Nullable;
 /** Pages of what keeps owners equal: to be looked at, and repairs to be asked for. */
 final class RepairPages implements Pages {
 
-    private final Node node;
+    private final NodeView node;
     private final RepairJson json;
     private final DigestsPage digests;
     private final RequestedRepairs repairs;
 
-    RepairPages(Node node) {
+    RepairPages(NodeView node) {
         this.node = node;
         NodeConfiguration configuration = node.configuration();
         this.json = new RepairJson(node.self(), configuration.name(), node.clock());

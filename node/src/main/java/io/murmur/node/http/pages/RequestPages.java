@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.node.Node;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
@@ -19,9 +18,9 @@ final class RequestPages implements Pages {
     /** So many calls are on a page. */
     private static final int MOST = 100;
 
-    private final Node node;
+    private final NodeView node;
 
-    RequestPages(Node node) {
+    RequestPages(NodeView node) {
         this.node = node;
     }
 

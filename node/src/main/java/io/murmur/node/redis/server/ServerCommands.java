@@ -2,7 +2,7 @@ package io.murmur.node.redis.server;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.KeyEvent;
-import io.murmur.node.CacheAdmin;
+import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Clients;
 import io.murmur.node.redis.Command;
