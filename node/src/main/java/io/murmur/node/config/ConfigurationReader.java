@@ -121,14 +121,11 @@ public final class ConfigurationReader {
     private void readEnvironment(Map<String, String> environment) {
         Set<String> known = new HashSet<>();
         for (Setting setting : Setting.values()) {
-            // The present name last, since it wins.
-            for (String key : Arrays.asList(setting.formerKey(), setting.key())) {
-                String name = key == null ? "" : Setting.environment(key);
-                String value = environment.get(name);
-                known.add(name);
-                if (value != null) {
-                    values.put(setting, new Said(setting, value, name));
-                }
+            String name = setting.environment();
+            known.add(name);
+            String value = environment.get(name);
+            if (value != null) {
+                values.put(setting, new Said(setting, value, name));
             }
         }
         for (String name : environment.keySet()) {
@@ -144,17 +141,13 @@ public final class ConfigurationReader {
         }
     }
 
-    /** The present name of a setting wins over its former one. */
     private void set(String key, String value, String where) {
         Setting setting = Setting.ofKey(key);
         if (setting == null) {
             throw new ConfigurationException("'" + key + "' (from " + where + ") is no setting; did you mean '"
                     + Setting.nearest(key) + "'? './murmur config' lists all");
         }
-        Said before = values.get(setting);
-        if (key.equals(setting.key()) || before == null || !before.from().equals(where)) {
-            values.put(setting, new Said(setting, value, where));
-        }
+        values.put(setting, new Said(setting, value, where));
     }
 
     private String raw(Setting setting) {

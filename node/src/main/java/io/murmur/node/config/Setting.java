@@ -157,29 +157,15 @@ public enum Setting {
         return this == HTTP_TOKEN;
     }
 
-    /** The key it had in the release before, which is read as well; null when it had no other. */
-    public @Nullable String formerKey() {
-        return switch (this) {
-            case MEMTABLE_BYTES -> "storage.memory-table-bytes";
-            case ROW_CACHE_BYTES -> "storage.hot-bytes";
-            default -> null;
-        };
-    }
-
     /** The name in the environment. */
     public String environment() {
-        return environment(key);
-    }
-
-    /** The name in the environment of a setting with this key. */
-    static String environment(String key) {
         return "MURMUR_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 
-    /** The setting that has this key or had it in the release before, or null. */
+    /** Returns the setting with this key, or null if there is none. */
     public static @Nullable Setting ofKey(String key) {
         for (Setting setting : values()) {
-            if (setting.key.equals(key) || key.equals(setting.formerKey())) {
+            if (setting.key.equals(key)) {
                 return setting;
             }
         }

@@ -44,22 +44,6 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void namesOfTheReleaseBeforeAreReadAndThePresentOnesWin() throws IOException {
-        assertThat(yaml("storage.hot-bytes: 7MiB").rowCacheBytes()).isEqualTo(7L << 20);
-        assertThat(flags("storage.memory-table-bytes", "7MiB").memtableBytes()).isEqualTo(7L << 20);
-        assertThat(ConfigurationReader.read(null, Map.of("MURMUR_STORAGE_HOT_BYTES", "7MiB"), Map.of())
-                        .rowCacheBytes())
-                .isEqualTo(7L << 20);
-
-        assertThat(flags("storage.row-cache-bytes", "8MiB", "storage.hot-bytes", "7MiB")
-                        .rowCacheBytes())
-                .isEqualTo(8L << 20);
-        Map<String, String> both = Map.of("MURMUR_STORAGE_ROW_CACHE_BYTES", "8MiB", "MURMUR_STORAGE_HOT_BYTES", "7MiB");
-        assertThat(ConfigurationReader.read(null, both, Map.of()).rowCacheBytes())
-                .isEqualTo(8L << 20);
-    }
-
-    @Test
     void withNothingSaidANodeIsAClusterOfOneOnLoopback() {
         NodeConfiguration configuration = flags();
 
@@ -236,6 +220,7 @@ class ConfigurationReaderTest {
     @Test
     void anUnknownKeyIsRefusedWithTheNearestKnownOne() throws IOException {
         assertThatThrownBy(() -> flags("partition", "8")).hasMessageContaining("did you mean 'partitions'");
+        assertThatThrownBy(() -> flags("storage.hot-bytes", "7MiB")).hasMessageContaining("is no setting");
         assertThatThrownBy(() -> flags("timeouts.reed", "8s")).hasMessageContaining("did you mean 'timeouts.read'");
         assertThatThrownBy(() -> ConfigurationReader.read(null, Map.of("MURMUR_REPLICA", "2"), Map.of()))
                 .hasMessageContaining("MURMUR_REPLICA,")

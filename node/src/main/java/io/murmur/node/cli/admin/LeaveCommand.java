@@ -12,7 +12,6 @@ import picocli.CommandLine.Spec;
 /** Command by which a living member hands its partitions over and goes. */
 @Command(
         name = "leave",
-        aliases = "decommission",
         mixinStandardHelpOptions = true,
         description = {
             "Have a living member hand its partitions over and leave the ring.",

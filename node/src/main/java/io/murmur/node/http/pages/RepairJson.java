@@ -109,7 +109,6 @@ public final class RepairJson {
         ObjectNode since = page.putObject("sinceStart");
         since.put("kept", sums.of(HintStatistics::kept));
         since.put("delivered", sums.of(HintStatistics::delivered));
-        since.put("handedOver", sums.of(HintStatistics::delivered)); // its former name, for one release
         since.put("redirected", sums.of(HintStatistics::redirected));
         since.put("superseded", sums.of(HintStatistics::superseded));
         since.put("refusals", sums.of(HintStatistics::refusals));
@@ -141,9 +140,7 @@ public final class RepairJson {
             line.put("oldest", moment(oldest.getAsLong()));
             line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
         }
-        boolean isDelivering = parts.stream().anyMatch(HintedNode::isBeingDelivered);
-        line.put("delivering", isDelivering);
-        line.put("handingOver", isDelivering); // its former name, for one release
+        line.put("delivering", parts.stream().anyMatch(HintedNode::isBeingDelivered));
         line.put("bytesPerSecond", sums.of(HintedNode::bytesPerSecond));
     }
 
@@ -295,7 +292,6 @@ public final class RepairJson {
                     ? null
                     : moment(here.leastPurgeBoundaryMillis());
             page.put("purgeBoundary", purgeBoundary);
-            page.put("purgeHorizon", purgeBoundary); // its former name, for one release
             page.put("damagedSlots", here.damagedSlots());
         }
         page.put("owedForHints", here.isOwed());

@@ -152,7 +152,6 @@ class RepairJsonTest {
         assertThat(target.path("hints").asInt()).isEqualTo(7);
         assertThat(target.path("oldestAgeSeconds").asDouble()).isEqualTo(9);
         assertThat(target.path("delivering").asBoolean()).isTrue();
-        assertThat(target.path("handingOver").asBoolean()).isTrue();
         assertThat(target.path("bytesPerSecond").asInt()).isEqualTo(100);
     }
 }
