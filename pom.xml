@@ -111,6 +111,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.14</postgresql.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <redis-authx.version>0.2.0</redis-authx.version>
     <redisson.version>4.8.0</redisson.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -345,6 +346,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <!-- Line editing of the shell, alone; on Unix by way of stty, so that no native library is needed. -->
       <dependency>

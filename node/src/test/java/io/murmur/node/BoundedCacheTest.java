@@ -264,10 +264,10 @@ class BoundedCacheTest {
         try (InputStream metrics = URI.create("http://127.0.0.1:" + node.httpPort() + "/metrics")
                 .toURL()
                 .openStream()) {
-            Matcher line = Pattern.compile(Pattern.quote(name + "{cache=\"" + cache + "\"} ") + "(\\d+)\n")
+            Matcher line = Pattern.compile(Pattern.quote(name + "{cache=\"" + cache + "\"} ") + "(\\S+)\n")
                     .matcher(new String(metrics.readAllBytes(), StandardCharsets.UTF_8));
             assertThat(line.find()).as(name).isTrue();
-            return Long.parseLong(line.group(1));
+            return (long) Double.parseDouble(line.group(1));
         }
     }
 

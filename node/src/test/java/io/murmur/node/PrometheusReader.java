@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * A strict reader of Prometheus' text format 0.0.4, which also holds metrics to the conventions of naming. Prometheus itself forgives much of
  * what is refused here.
  */
-final class PrometheusReader {
+public final class PrometheusReader {
 
     private static final Pattern HELP = Pattern.compile("# HELP ([a-z][a-z0-9_]*) (\\S.*\\.)");
     private static final Pattern TYPE = Pattern.compile("# TYPE ([a-z][a-z0-9_]*) (counter|gauge|histogram|summary)");
@@ -45,7 +45,7 @@ final class PrometheusReader {
      *
      * @throws IllegalArgumentException that names the line and what is wrong
      */
-    static Map<String, Double> read(String page) {
+    public static Map<String, Double> read(String page) {
         PrometheusReader text = new PrometheusReader();
         require(page.endsWith("\n"), "the last line has no end");
         List<String> lines = page.lines().toList();
@@ -126,6 +126,10 @@ final class PrometheusReader {
             require(Double.isInfinite(formerBound), "no bucket without a bound comes before");
             if (name.equals(metric + "_count")) {
                 require(value == formerCount, "not as many as in the last bucket");
+            }
+            // The sum and the count may come in either order; the second ends the series.
+            String other = metric + (name.endsWith("_sum") ? "_count" : "_sum");
+            if (series.containsKey(labels.isEmpty() ? other : other + "{" + labels + "}")) {
                 formerBound = 0;
             }
         }

@@ -126,7 +126,7 @@ class SelfHealingTest {
                     .isGreaterThanOrEqualTo(KEYS);
             Await.until("all owners agree about each key", () -> allKeysAgree(a));
             assertThat(get(a, "/metrics").body()).containsPattern("murmur_hints_delivered_total [1-9]");
-            assertThat(get(a, "/metrics").body()).contains("\nmurmur_hints_held 0\n");
+            assertThat(get(a, "/metrics").body()).contains("\nmurmur_hints_held 0.0\n");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.node.http.pages;
 
+import com.google.common.collect.Maps;
 import io.murmur.antientropy.SyncStatistics;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -14,12 +15,18 @@ import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.kernel.wire.MessageCodec;
 import io.murmur.node.control.Control;
+import io.murmur.node.http.Pages;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
 import io.murmur.node.redis.RespServer;
 import io.murmur.node.redis.Statistics;
 import io.murmur.quorum.CacheUse;
 import io.murmur.quorum.QuorumStatistics;
 import io.murmur.storage.Durations;
 import io.murmur.storage.StoreCounters;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,8 +38,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Metrics of a node, for Prometheus. What a loop knows it is asked for on that loop. */
-final class Metrics {
+/**
+ * Serves {@code /metrics} for Prometheus. Each shard copies its counters on its own event loop; the page thread adds them
+ * up and renders the response.
+ */
+final class Metrics implements Pages {
 
     private final NodeView node;
 
@@ -51,11 +61,15 @@ final class Metrics {
 
     private record Known(List<Sample> samples, boolean isReady) {}
 
-    /** Completes when all loops have answered. */
-    CompletableFuture<String> text() {
+    @Override
+    public void addTo(Routes routes) {
+        routes.get("/metrics", (request, answer) -> answer.when(scrape()));
+    }
+
+    private CompletableFuture<Response> scrape() {
         return EngineShard.askEach(node.shards(), this::sample)
                 .thenCombine(node.readiness().lacking(), (samples, reason) -> new Known(samples, reason.isEmpty()))
-                .thenCombineAsync(node.engine().look(ClusterView::endpoints), this::text, node.pageThread());
+                .thenCombineAsync(node.engine().look(ClusterView::endpoints), this::render, node.pageThread());
     }
 
     /** On the shard's loop. */
@@ -81,9 +95,9 @@ final class Metrics {
         return damaged;
     }
 
-    private String text(Known known, List<EndpointView> heard) {
+    private Response render(Known known, List<EndpointView> heard) {
         List<Sample> samples = known.samples();
-        PrometheusText page = new PrometheusText();
+        Scrape page = new Scrape();
         requests(page, samples);
         quorum(page, samples);
         hints(page, samples);
@@ -120,10 +134,10 @@ final class Metrics {
             redisClients(page, resp, resp.statistics());
         }
         ProcessMetrics.write(page);
-        return page.toString();
+        return page.render();
     }
 
-    private static void redisClients(PrometheusText page, RespServer server, Statistics statistics) {
+    private static void redisClients(Scrape page, RespServer server, Statistics statistics) {
         page.gauge("murmur_resp_connections", "Connections of Redis clients.", server.count());
         page.counter(
                 "murmur_resp_refused_connections_total",
@@ -135,30 +149,35 @@ final class Metrics {
                 "murmur_resp_protocol_errors_total",
                 "Connections that were closed because what they sent was no RESP.",
                 statistics.allMalformed());
-        PrometheusText.Samples commands =
-                page.metric("murmur_resp_command_seconds", "summary", "Redis' commands, from beginning to answer.");
-        statistics
-                .commands()
-                .forEach((name, counts) ->
-                        commands.summary(Map.of("command", name), counts.nanos() / 1e9, counts.calls()));
-        PrometheusText.Samples errors =
-                page.metric("murmur_resp_errors_total", "counter", "Errors answered to Redis clients, by code.");
-        statistics.errors().forEach((code, count) -> errors.sample(Map.of("code", code), count));
+        page.summary(
+                "murmur_resp_command_seconds",
+                "Redis' commands, from beginning to answer.",
+                "command",
+                statistics.commands(),
+                counts -> counts.nanos() / 1e9,
+                counts -> counts.calls());
+        page.counter(
+                "murmur_resp_errors_total",
+                "Errors answered to Redis clients, by code.",
+                "code",
+                statistics.errors(),
+                Long::doubleValue);
     }
 
-    private void cluster(PrometheusText page, List<EndpointView> heard, boolean isReady) {
-        page.metric("murmur_build_info", "gauge", "The release, always 1.")
-                .sample(Map.of("release", Control.RELEASE, "protocol", Integer.toString(MessageCodec.PROTOCOL)), 1);
+    private void cluster(Scrape page, List<EndpointView> heard, boolean isReady) {
+        page.info(
+                "murmur_build_info",
+                "The release, always 1.",
+                Labels.of("release", Control.RELEASE, "protocol", Integer.toString(MessageCodec.PROTOCOL)));
         page.gauge("murmur_ready", "Whether every call at its cache's level can be served, 1 or 0.", isReady ? 1 : 0);
-        PrometheusText.Samples nodes =
-                page.metric("murmur_nodes", "gauge", "Nodes heard of, this one included, by what is believed of them.");
-        for (String state : ClusterJson.STATES) {
-            nodes.sample(
-                    Map.of("state", state),
-                    heard.stream()
-                            .filter(view -> ClusterJson.state(view).equals(state))
-                            .count());
-        }
+        page.gauge(
+                "murmur_nodes",
+                "Nodes heard of, this one included, by what is believed of them.",
+                "state",
+                Maps.toMap(ClusterJson.STATES, state -> state),
+                state -> heard.stream()
+                        .filter(view -> ClusterJson.state(view).equals(state))
+                        .count());
         page.counter(
                 "murmur_strangers_refused_total",
                 "Greetings between this node and nodes or clients of another cluster.",
@@ -184,24 +203,28 @@ final class Metrics {
                         .count();
     }
 
-    private static void requests(PrometheusText page, List<Sample> samples) {
+    private static void requests(Scrape page, List<Sample> samples) {
         Latencies all = new Latencies();
         samples.forEach(sample -> all.add(sample.latencies()));
-        PrometheusText.Samples durations = page.metric(
-                "murmur_request_duration_seconds",
-                "histogram",
-                "How long calls took at their coordinator; of those answered at once one in 16 is timed.");
-        all.histograms.forEach((operation, histogram) -> durations.histogram(
-                Map.of("operation", operation.name().toLowerCase(Locale.ROOT)),
+        List<HistogramDataPointSnapshot> durations = new ArrayList<>();
+        all.histograms.forEach((operation, histogram) -> durations.add(Scrape.durations(
+                Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
                 Latencies.boundsMicros(),
                 histogram.buckets,
-                histogram.sumNanos));
-        PrometheusText.Samples failures =
-                page.metric("murmur_request_failures_total", "counter", "Calls that failed, by name.");
-        all.failures.forEach((reason, count) -> failures.sample(Map.of("reason", reason), count));
+                histogram.sumNanos)));
+        page.histogram(
+                "murmur_request_duration_seconds",
+                "How long calls took at their coordinator; of those answered at once one in 16 is timed.",
+                durations);
+        page.counter(
+                "murmur_request_failures_total",
+                "Calls that failed, by name.",
+                "reason",
+                all.failures,
+                Long::doubleValue);
     }
 
-    private static void quorum(PrometheusText page, List<Sample> samples) {
+    private static void quorum(Scrape page, List<Sample> samples) {
         Series<QuorumStatistics> series = new Series<>(
                 page, new Sums<>(samples.stream().map(Sample::quorum).toList()));
         series.counter("murmur_reads_total", "Keys read.", QuorumStatistics::reads);
@@ -280,7 +303,7 @@ final class Metrics {
         series.gauge("murmur_pending_calls", "Calls on their way.", QuorumStatistics::pending);
     }
 
-    private static void hints(PrometheusText page, List<Sample> samples) {
+    private static void hints(Scrape page, List<Sample> samples) {
         Sums<HintStatistics> sums = new Sums<>(
                 samples.stream().map(Sample::hints).filter(Objects::nonNull).toList());
         Series<HintStatistics> series = new Series<>(page, sums);
@@ -308,16 +331,15 @@ final class Metrics {
         series.counter("murmur_hints_delivery_timeouts_total", "Hints not answered in time.", HintStatistics::timeouts);
         series.counter(
                 "murmur_hints_damaged_files_total", "Files of hints found damaged.", HintStatistics::damagedFiles);
-        PrometheusText.Samples dropped = page.metric(
+        page.counter(
                 "murmur_hints_dropped_total",
-                "counter",
-                "Hints not kept, or no longer, though not handed over: left to anti-entropy.");
-        for (DropReason why : DropReason.values()) {
-            dropped.sample(Map.of("reason", RepairJson.word(why)), sums.of(one -> one.lost(why)));
-        }
+                "Hints not kept, or no longer, though not handed over: left to anti-entropy.",
+                "reason",
+                Maps.uniqueIndex(List.of(DropReason.values()), RepairJson::word),
+                why -> sums.of(one -> one.lost(why)));
     }
 
-    private static void sync(PrometheusText page, List<Sample> samples) {
+    private static void sync(Scrape page, List<Sample> samples) {
         Series<SyncStatistics> series =
                 new Series<>(page, new Sums<>(samples.stream().map(Sample::sync).toList()));
         series.counter("murmur_sync_received_bytes_total", "Taken from others.", SyncStatistics::bytesReceived);
@@ -368,56 +390,50 @@ final class Metrics {
                         / 1e3);
     }
 
-    private void caches(PrometheusText page, List<Sample> samples) {
+    private void caches(Scrape page, List<Sample> samples) {
         Map<String, CacheUse> all = new TreeMap<>();
         samples.forEach(sample -> sample.caches().forEach((name, use) -> all.merge(name, use, CacheUse::plus)));
-        caches(page, all, "murmur_cache_hits_total", "counter", "Keys read and found, by cache.", CacheUse::hits);
-        caches(page, all, "murmur_cache_misses_total", "counter", "Keys read and not found.", CacheUse::misses);
-        caches(
-                page,
-                all,
+        page.counter("murmur_cache_hits_total", "Keys read and found, by cache.", "cache", all, CacheUse::hits);
+        page.counter("murmur_cache_misses_total", "Keys read and not found.", "cache", all, CacheUse::misses);
+        page.counter(
                 "murmur_cache_expired_total",
-                "counter",
                 "Misses that met an expired value.",
+                "cache",
+                all,
                 CacheUse::expired);
         Map<String, CacheUse> bounded = new TreeMap<>(all);
         bounded.keySet().removeIf(name -> !isBounded(name));
-        caches(
-                page,
-                bounded,
+        page.gauge(
                 "murmur_cache_entries",
-                "gauge",
                 "Values held, of caches with a budget.",
+                "cache",
+                bounded,
                 CacheUse::entries);
-        caches(page, bounded, "murmur_cache_bytes", "gauge", "Bytes of those, as a budget counts.", CacheUse::bytes);
-        caches(page, bounded, "murmur_cache_evicted_total", "counter", "Values evicted, about.", CacheUse::evicted);
-        caches(
-                page,
-                bounded,
+        page.gauge("murmur_cache_bytes", "Bytes of those, as a budget counts.", "cache", bounded, CacheUse::bytes);
+        page.counter("murmur_cache_evicted_total", "Values evicted, about.", "cache", bounded, CacheUse::evicted);
+        page.gauge(
                 "murmur_cache_evicted_age_seconds",
-                "gauge",
                 "How old the values were that were evicted last.",
-                use -> use.evictedAgeMillis() / 1000);
-        caches(
-                page,
+                "cache",
                 bounded,
+                use -> use.evictedAgeMillis() / 1e3);
+        page.counter(
                 "murmur_cache_forecast_reads_total",
-                "counter",
                 "Reads that were tried with other budgets.",
+                "cache",
+                bounded,
                 use -> use.forecast().reads());
-        caches(
-                page,
-                bounded,
+        page.counter(
                 "murmur_cache_forecast_half_hits_total",
-                "counter",
                 "Hits of those with half the budget.",
-                use -> use.forecast().hitsOfHalf());
-        caches(
-                page,
+                "cache",
                 bounded,
+                use -> use.forecast().hitsOfHalf());
+        page.counter(
                 "murmur_cache_forecast_twice_hits_total",
-                "counter",
                 "Hits of those with twice the budget.",
+                "cache",
+                bounded,
                 use -> use.forecast().hitsOfTwice());
     }
 
@@ -426,21 +442,8 @@ final class Metrics {
         return settings != null && node.caches().isBounded(settings);
     }
 
-    private static void caches(
-            PrometheusText page,
-            Map<String, CacheUse> uses,
-            String name,
-            String type,
-            String help,
-            ToLongFunction<CacheUse> value) {
-        if (!uses.isEmpty()) {
-            PrometheusText.Samples samples = page.metric(name, type, help);
-            uses.forEach((cache, use) -> samples.sample(Map.of("cache", cache), value.applyAsLong(use)));
-        }
-    }
-
     /** One number of each part, added up. */
-    private record Series<T>(PrometheusText page, Sums<T> sums) {
+    private record Series<T>(Scrape page, Sums<T> sums) {
 
         void counter(String name, String help, ToLongFunction<T> value) {
             page.counter(name, help, sums.of(value));
@@ -451,13 +454,16 @@ final class Metrics {
         }
     }
 
-    private static void store(PrometheusText page, StoreCounters store) {
+    private static void store(Scrape page, StoreCounters store) {
         page.counter("murmur_store_writes_total", "Writes to this store.", store.writes.sum());
         page.counter("murmur_store_refused_writes_total", "Writes refused by this store.", store.refusedWrites.sum());
         page.counter("murmur_log_groups_total", "Writes to the commit log.", store.logGroups.sum());
         page.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes.sum());
-        page.metric("murmur_log_sync_duration_seconds", "histogram", "How long fsyncs of the commit log took.")
-                .histogram(Map.of(), Durations.boundsMicros(), store.logSyncs.buckets(), store.logSyncs.sumNanos());
+        page.histogram(
+                "murmur_log_sync_duration_seconds",
+                "How long fsyncs of the commit log took.",
+                List.of(Scrape.durations(
+                        Labels.EMPTY, Durations.boundsMicros(), store.logSyncs.buckets(), store.logSyncs.sumNanos())));
         page.gauge("murmur_log_segments", "Segments of the commit log.", store.logSegments.get());
         page.counter("murmur_row_cache_hits_total", "Reads answered by the row cache.", store.rowCacheHits.sum());
         page.counter("murmur_memtable_hits_total", "Reads answered by memtables.", store.memtableHits.sum());

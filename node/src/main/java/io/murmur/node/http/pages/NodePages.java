@@ -16,7 +16,7 @@ public final class NodePages {
                 .add(new RepairPages(node))
                 .add(new BackupPages(node))
                 .add(new RequestPages(node))
-                .add(new MetricsPages(node))
+                .add(new Metrics(node))
                 .add(new ConfigPages(node))
                 .add(new ConnectionPages(node))
                 .add(new ProcessPages(node.pageThread(), System::nanoTime));

@@ -1,6 +1,8 @@
 package io.murmur.node.http.pages;
 
+import com.google.common.collect.Maps;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ClassLoadingMXBean;
@@ -11,10 +13,8 @@ import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,13 +25,13 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    static void write(PrometheusText page) {
+    static void write(Scrape page) {
         process(page);
         memory(page);
         threads(page);
     }
 
-    private static void process(PrometheusText page) {
+    private static void process(Scrape page) {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             page.counter(
                     "process_cpu_seconds_total",
@@ -63,53 +63,42 @@ final class ProcessMetrics {
         }
     }
 
-    private static void memory(PrometheusText page) {
+    private static void memory(Scrape page) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         Map<String, MemoryUsage> areas =
                 Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage());
-        areas(page, "jvm_memory_used_bytes", "Memory in use.", areas, MemoryUsage::getUsed);
-        areas(page, "jvm_memory_committed_bytes", "Memory that the JVM has.", areas, MemoryUsage::getCommitted);
-        areas(page, "jvm_memory_max_bytes", "Memory that it may have; -1 for no bound.", areas, MemoryUsage::getMax);
-        PrometheusText.Samples pools =
-                page.metric("jvm_buffer_pool_used_bytes", "gauge", "Memory of buffers outside of the heap.");
-        for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-            pools.sample(Map.of("pool", pool.getName()), pool.getMemoryUsed());
-        }
-        PrometheusText.Samples collections =
-                page.metric("jvm_gc_collection_seconds", "summary", "Time spent collecting garbage, and how often.");
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            collections.summary(
-                    Map.of("gc", collector.getName()),
-                    Math.max(0, collector.getCollectionTime()) / 1e3,
-                    Math.max(0, collector.getCollectionCount()));
-        }
+        page.gauge("jvm_memory_used_bytes", "Memory in use.", "area", areas, MemoryUsage::getUsed);
+        page.gauge("jvm_memory_committed_bytes", "Memory that the JVM has.", "area", areas, MemoryUsage::getCommitted);
+        page.gauge(
+                "jvm_memory_max_bytes", "Memory that it may have; -1 for no bound.", "area", areas, MemoryUsage::getMax);
+        page.gauge(
+                "jvm_buffer_pool_used_bytes",
+                "Memory of buffers outside of the heap.",
+                "pool",
+                Maps.uniqueIndex(ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class), BufferPoolMXBean::getName),
+                BufferPoolMXBean::getMemoryUsed);
+        page.summary(
+                "jvm_gc_collection_seconds",
+                "Time spent collecting garbage, and how often.",
+                "gc",
+                Maps.uniqueIndex(ManagementFactory.getGarbageCollectorMXBeans(), GarbageCollectorMXBean::getName),
+                collector -> Math.max(0, collector.getCollectionTime()) / 1e3,
+                collector -> Math.max(0, collector.getCollectionCount()));
     }
 
-    private static void areas(
-            PrometheusText page,
-            String name,
-            String help,
-            Map<String, MemoryUsage> areas,
-            ToLongFunction<MemoryUsage> of) {
-        PrometheusText.Samples samples = page.metric(name, "gauge", help);
-        for (String area : List.of("heap", "nonheap")) {
-            samples.sample(Map.of("area", area), of.applyAsLong(areas.get(area)));
-        }
-    }
-
-    private static void threads(PrometheusText page) {
+    private static void threads(Scrape page) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         page.gauge("jvm_threads_current", "Threads.", threads.getThreadCount());
         page.gauge("jvm_threads_daemon", "Threads that do not keep the process alive.", threads.getDaemonThreadCount());
         page.gauge("jvm_threads_peak", "The most threads there were.", threads.getPeakThreadCount());
         ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
         page.gauge("jvm_classes_currently_loaded", "Classes.", classes.getLoadedClassCount());
-        page.metric("jvm_info", "gauge", "The Java virtual machine, always 1.")
-                .sample(
-                        Map.of(
-                                "runtime", System.getProperty("java.runtime.name", ""),
-                                "vendor", System.getProperty("java.vm.vendor", ""),
-                                "version", System.getProperty("java.runtime.version", "")),
-                        1);
+        page.info(
+                "jvm_info",
+                "The Java virtual machine, always 1.",
+                Labels.of(
+                        "runtime", System.getProperty("java.runtime.name", ""),
+                        "vendor", System.getProperty("java.vm.vendor", ""),
+                        "version", System.getProperty("java.runtime.version", "")));
     }
 }

@@ -1,20 +1,21 @@
 /**
- * Pages of a node: for operators, for Prometheus, and for whoever restarts processes.
+ * The HTTP API of a node, for operators, Prometheus and orchestrators. {@link io.murmur.node.http.pages.NodePages} lists
+ * all groups of pages. They access the node through {@link io.murmur.node.http.pages.NodeView}. A class named
+ * {@code ...Request} parses a request body, and one named {@code ...Json} builds a response.
  *
  * <ul>
- *   <li>{@link io.murmur.node.http.pages.NodePages}: all of them.
- *   <li>{@link io.murmur.node.http.pages.ClusterPages} ({@link io.murmur.node.http.pages.ClusterJson},
- *       {@link io.murmur.node.http.pages.ChangeRequest}): the ring and the nodes.
- *   <li>{@link io.murmur.node.http.pages.RepairPages} ({@link io.murmur.node.http.pages.RepairJson},
- *       {@link io.murmur.node.http.pages.RepairRequest}, {@link io.murmur.node.http.pages.RequestedRepairs}): hints and repairs.
- *   <li>{@link io.murmur.node.http.pages.RequestPages} ({@link io.murmur.node.http.pages.TraceJson},
- *       {@link io.murmur.node.http.pages.TracedRead}): calls of clients.
- *   <li>{@link io.murmur.node.http.pages.MetricsPages} ({@link io.murmur.node.http.pages.Metrics},
- *       {@link io.murmur.node.http.pages.ProcessMetrics}, {@link io.murmur.node.http.pages.PrometheusText},
- *       {@link io.murmur.node.http.pages.Sums}): metrics.
- *   <li>{@link io.murmur.node.http.pages.HealthPages}, {@link io.murmur.node.http.pages.ProcessPages},
- *       {@link io.murmur.node.http.pages.ConfigPages}, {@link io.murmur.node.http.pages.ConnectionPages},
- *       {@link io.murmur.node.http.pages.DigestsPage}: the process itself.
+ *   <li>{@link io.murmur.node.http.pages.ClusterPages}: the ring, its nodes and membership changes.
+ *   <li>{@link io.murmur.node.http.pages.CachePages},
+ *       {@link io.murmur.node.http.pages.FeedPages}: caches and their change feeds.
+ *   <li>{@link io.murmur.node.http.pages.RepairPages},
+ *       {@link io.murmur.node.http.pages.DigestsPage}: hints and anti-entropy repair.
+ *   <li>{@link io.murmur.node.http.pages.BackupPages}: snapshots for backups.
+ *   <li>{@link io.murmur.node.http.pages.RequestPages}: traces of slow requests.
+ *   <li>{@link io.murmur.node.http.pages.Metrics}: Prometheus metrics.
+ *   <li>{@link io.murmur.node.http.pages.HealthPages},
+ *       {@link io.murmur.node.http.pages.ProcessPages},
+ *       {@link io.murmur.node.http.pages.ConfigPages},
+ *       {@link io.murmur.node.http.pages.ConnectionPages}: the process itself.
  * </ul>
  */
 @NullMarked

@@ -1,56 +1,12 @@
 package io.murmur.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.node.http.pages.PrometheusText;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is written is read again, and the reader is as strict as it is said to be. */
-class PrometheusTextTest {
-
-    @Test
-    void whatIsWrittenIsReadAgain() {
-        PrometheusText page = new PrometheusText();
-        page.counter("a_total", "Things.", 7);
-        page.gauge("b_bytes", "Bytes; a \\ and\na new line.", -1.5);
-        page.metric("c_seconds", "histogram", "Durations.")
-                .histogram(
-                        Map.of("operation", "get"), new long[] {100, 2_500_000}, new long[] {1, 0, 2}, 3_000_000_000L);
-        page.metric("d_info", "gauge", "Always 1.").sample(Map.of("z", "say \"x\"", "a", "b\\c"), 1);
-        page.metric("e_seconds", "summary", "Durations.").summary(Map.of(), 0.25, 4);
-
-        assertThat(PrometheusReader.read(page.toString()))
-                .isEqualTo(Map.ofEntries(
-                        Map.entry("a_total", 7.0),
-                        Map.entry("b_bytes", -1.5),
-                        Map.entry("c_seconds_bucket{operation=\"get\",le=\"0.0001\"}", 1.0),
-                        Map.entry("c_seconds_bucket{operation=\"get\",le=\"2.5\"}", 1.0),
-                        Map.entry("c_seconds_bucket{operation=\"get\",le=\"+Inf\"}", 3.0),
-                        Map.entry("c_seconds_sum{operation=\"get\"}", 3.0),
-                        Map.entry("c_seconds_count{operation=\"get\"}", 3.0),
-                        Map.entry("d_info{a=\"b\\\\c\",z=\"say \\\"x\\\"\"}", 1.0),
-                        Map.entry("e_seconds_sum", 0.25),
-                        Map.entry("e_seconds_count", 4.0)));
-        assertThat(page.toString()).contains("# HELP b_bytes Bytes; a \\\\ and\\na new line.\n");
-    }
-
-    @Test
-    void whatWasRenamedIsThereUnderBothNames() {
-        PrometheusText page = new PrometheusText();
-        page.counter("murmur_row_cache_hits_total", "Reads.", 7);
-        page.metric("murmur_memtable_bytes", "gauge", "Bytes.").sample(Map.of("shard", "1"), 8);
-
-        assertThat(PrometheusReader.read(page.toString()))
-                .isEqualTo(Map.of(
-                        "murmur_row_cache_hits_total", 7.0,
-                        "murmur_hot_hits_total", 7.0,
-                        "murmur_memtable_bytes{shard=\"1\"}", 8.0,
-                        "murmur_memory_table_bytes{shard=\"1\"}", 8.0));
-    }
+/** Checks that the reader which other tests use to validate {@code /metrics} rejects malformed pages. */
+class PrometheusReaderTest {
 
     private static String counter(String name) {
         return "# HELP " + name + " Things.;# TYPE " + name + " counter;";
