@@ -37,6 +37,9 @@ public final class LocalCluster implements AutoCloseable {
     private static final int READY_SECONDS = 120;
     private static final int STOP_SECONDS = 20;
 
+    /** Each poll is an HTTP request, which takes CPU time from the JVMs that are starting. */
+    private static final int POLL_MILLIS = 25;
+
     private final Path folder;
     private final int basePort;
     private final int founders;
@@ -322,7 +325,7 @@ public final class LocalCluster implements AutoCloseable {
             if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(READY_SECONDS)) {
                 throw new IOException(notYet + " after " + READY_SECONDS + " s; see the logs in " + folder);
             }
-            TimeUnit.MILLISECONDS.sleep(5);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
