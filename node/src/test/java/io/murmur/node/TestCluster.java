@@ -177,7 +177,7 @@ public final class TestCluster implements AutoCloseable {
         return builder.build();
     }
 
-    static BlockingCache<String, String> strings(MurmurClient client) {
+    public static BlockingCache<String, String> strings(MurmurClient client) {
         return client.cache("default", Codec.string(), Codec.string()).blocking();
     }
 
