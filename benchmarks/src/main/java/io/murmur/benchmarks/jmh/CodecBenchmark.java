@@ -1,17 +1,18 @@
 package io.murmur.benchmarks.jmh;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ public class CodecBenchmark {
     private Kind kind = Kind.GET;
 
     private final Clock clock = new SystemClock();
-    private final MessageCodec codec = new MessageCodec(clock);
+    private final MessageCodec codec = new PeerMessageCodec(clock);
     private final WireWriter out = new WireWriter();
     private Message message = new PeerReply.WriteReply(1, 1, null);
     private byte[] frame = new byte[0];

@@ -2,20 +2,21 @@ package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,7 +36,7 @@ class OutboxTest {
     private static final Message SMALL = new Handshake.Rejected("no");
     private static final Message LARGE = new Handshake.Rejected("x".repeat(4000));
 
-    private final MessageCodec codec = new MessageCodec(new SystemClock());
+    private final MessageCodec codec = new PeerMessageCodec(new SystemClock());
     private final Socket socket = new Socket();
     private final EmbeddedChannel channel = new EmbeddedChannel(socket);
     private final Outbox outbox = new Outbox(channel, codec, new WireWriter(), MAX_WAITING_BYTES);

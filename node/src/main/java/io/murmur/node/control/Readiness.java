@@ -1,10 +1,10 @@
 package io.murmur.node.control;
 
+import io.murmur.cluster.Disk;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.Disk;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import java.io.IOException;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.murmur.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.MurmurClient;
+import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
-import io.murmur.kernel.message.EndpointLoad;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -2,8 +2,7 @@ package io.murmur.node.redis.command;
 
 import static io.murmur.node.redis.command.StringChanges.bytes;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.ClientRequest;
+import io.murmur.model.Cell;
 import io.murmur.node.redis.Command;
 import io.murmur.node.redis.Command.Flag;
 import io.murmur.node.redis.CommandCall;
@@ -14,10 +13,11 @@ import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.KeyPlaces;
 import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
-import io.murmur.node.security.Right;
-import io.murmur.node.security.User;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.security.Right;
+import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
