@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.Clock;
+import io.murmur.model.Clock;
 import io.murmur.node.net.Server;
 import io.murmur.node.redis.RespServer;
 import java.time.Duration;

@@ -18,7 +18,6 @@ import io.murmur.node.control.Control;
 import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpAccess;
-import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardFiles;

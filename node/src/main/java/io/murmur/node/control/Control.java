@@ -1,6 +1,7 @@
 package io.murmur.node.control;
 
 import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Loop;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
@@ -9,7 +10,6 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
-import io.murmur.kernel.Loop;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;

@@ -3,7 +3,7 @@ package io.murmur.node.control;
 import io.murmur.cluster.Disk;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import java.io.IOException;

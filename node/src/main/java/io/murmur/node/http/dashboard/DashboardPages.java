@@ -5,7 +5,6 @@ import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.Node;
 import io.murmur.node.control.LoadMeter;
 import io.murmur.node.http.AnswerStream;
 import io.murmur.node.http.HttpAnswer;

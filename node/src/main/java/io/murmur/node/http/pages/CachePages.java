@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
-import io.murmur.node.Node;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.PrefixRemovals;
 import io.murmur.node.http.HttpAnswer;

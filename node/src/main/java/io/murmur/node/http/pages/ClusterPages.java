@@ -6,7 +6,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
-import io.murmur.node.Node;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.PageRequest;

@@ -2,7 +2,6 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.node.Node;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Said;
 import io.murmur.node.control.Control;

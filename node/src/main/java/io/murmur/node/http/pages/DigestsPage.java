@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.Node;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

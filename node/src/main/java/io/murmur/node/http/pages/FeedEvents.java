@@ -3,7 +3,6 @@ package io.murmur.node.http.pages;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;

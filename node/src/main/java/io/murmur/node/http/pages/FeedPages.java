@@ -1,6 +1,5 @@
 package io.murmur.node.http.pages;
 
-import io.murmur.node.Node;
 import io.murmur.node.http.AnswerStream;
 import io.murmur.node.http.HttpAnswer;
 import io.murmur.node.http.HttpRefusal;

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import io.murmur.model.Cell;
-import io.murmur.node.Node;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.FollowerEntry;
 import io.murmur.protocol.feed.FollowerGroup;

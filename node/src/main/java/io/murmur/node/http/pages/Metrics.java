@@ -13,7 +13,6 @@ import io.murmur.handoff.HintStatistics;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.Node;
 import io.murmur.node.control.Control;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;

@@ -2,10 +2,10 @@ package io.murmur.node.http.pages;
 
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.Control;

@@ -2,7 +2,6 @@ package io.murmur.node.http.pages;
 
 import io.murmur.model.Key;
 import io.murmur.model.Level;
-import io.murmur.node.Node;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;

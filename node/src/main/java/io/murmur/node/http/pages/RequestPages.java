@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.Node;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
