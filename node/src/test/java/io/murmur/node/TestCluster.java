@@ -1,11 +1,13 @@
 package io.murmur.node;
 
 import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
 import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.gossip.LivenessState;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.node.cli.TrainingRun;
 import io.murmur.node.config.ConfigurationReader;
@@ -14,12 +16,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** Nodes in this process, each in its own zone, on free ports of loopback, with their data under one folder. */
 public final class TestCluster implements AutoCloseable {
@@ -45,9 +50,15 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** All of them started and connected to one another. */
+    /** Starts the named nodes and waits until they are connected. */
     public static TestCluster started(Path folder, String... names) throws IOException, InterruptedException {
-        TestCluster cluster = new TestCluster(folder, List.of(names), Map.of());
+        return started(folder, Map.of(), names);
+    }
+
+    /** Starts the named nodes with the given settings and waits until they are connected. */
+    static TestCluster started(Path folder, Map<String, String> settings, String... names)
+            throws IOException, InterruptedException {
+        TestCluster cluster = new TestCluster(folder, List.of(names), settings);
         for (String name : names) {
             cluster.start(name);
         }
@@ -58,11 +69,7 @@ public final class TestCluster implements AutoCloseable {
     /** A cluster that was founded by these and has stopped; its ring is on their disks. */
     static TestCluster founded(Path folder, Map<String, String> settings, String... names)
             throws IOException, InterruptedException {
-        TestCluster cluster = new TestCluster(folder, List.of(names), settings);
-        for (String name : names) {
-            cluster.start(name);
-        }
-        cluster.awaitConnected();
+        TestCluster cluster = started(folder, settings, names);
         cluster.running.forEach((name, node) -> cluster.identities.put(name, node.self()));
         cluster.close();
         return cluster;
@@ -138,8 +145,17 @@ public final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(ports.get(name));
     }
 
-    /** Until every running node coordinates for every other, so that whatever fails afterwards is not for want of a connection. */
+    /** Returns the running nodes, in the order in which they were started. */
+    List<Node> nodes() {
+        return List.copyOf(running.values());
+    }
+
+    /**
+     * Waits until the running nodes are ring members, see each other alive and replicate writes to each other. Leaves
+     * the keys {@code connected-0} to {@code connected-63} in the default cache.
+     */
     public void awaitConnected() throws InterruptedException {
+        Await.until("the nodes see each other alive", this::gossipWithUnseenNodes);
         for (Map.Entry<String, Node> node : running.entrySet()) {
             if (!node.getValue().awaitReady(20, TimeUnit.SECONDS)) {
                 throw new AssertionError(
@@ -147,22 +163,51 @@ public final class TestCluster implements AutoCloseable {
             }
         }
         try (MurmurClient client = client()) {
-            BlockingCache<String, String> cache = strings(client);
-            for (int key = 0; key < 64; key++) {
-                String probe = "connected-" + key;
-                Await.until("a write at every running owner", () -> reaches(cache, probe));
-            }
+            Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
+            Await.until("a write at every running owner", () -> IntStream.range(0, 64)
+                    .mapToObj(key -> reachesAll(cache, "connected-" + key))
+                    .toList()
+                    .stream()
+                    .map(CompletableFuture::join)
+                    .reduce(true, Boolean::logicalAnd));
         }
     }
 
-    private boolean reaches(BlockingCache<String, String> cache, String key) {
-        try {
-            return cache.put(key, "", CallOptions.at(ConsistencyLevel.owners(running.size())))
-                            .acknowledged()
-                    >= running.size();
-        } catch (MurmurException.Unavailable | MurmurException.ConnectionLost e) {
-            return false;
+    /**
+     * Makes each node gossip now with the nodes that it does not see alive, instead of in a round up to seconds later.
+     *
+     * @return whether all nodes already see each other alive
+     */
+    private boolean gossipWithUnseenNodes() {
+        List<NodeId> all = nodes().stream().map(Node::self).toList();
+        boolean allSeen = true;
+        for (Node node : running.values()) {
+            allSeen &= node.engine()
+                    .look(view -> {
+                        List<NodeId> unseen = new ArrayList<>(all);
+                        view.endpoints().stream()
+                                .filter(endpoint -> endpoint.standing() == LivenessState.ALIVE)
+                                .forEach(endpoint ->
+                                        unseen.remove(endpoint.state().digest().node()));
+                        unseen.forEach(node.engine().membership()::speakTo);
+                        return unseen.isEmpty();
+                    })
+                    .join();
         }
+        return allSeen;
+    }
+
+    private CompletableFuture<Boolean> reachesAll(Cache<String, String> cache, String key) {
+        int owners = running.size();
+        return cache.put(key, "", CallOptions.at(ConsistencyLevel.owners(owners)))
+                .thenApply(receipt -> receipt.acknowledged() >= owners)
+                .exceptionally(failure -> {
+                    if (failure.getCause() instanceof MurmurException.Unavailable
+                            || failure.getCause() instanceof MurmurException.ConnectionLost) {
+                        return false;
+                    }
+                    throw new AssertionError(failure);
+                });
     }
 
     /** What clients of this cluster are made with, in addition. */
