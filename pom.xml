@@ -32,6 +32,8 @@
 
   <modules>
     <module>core/model</module>
+    <module>core/protocol</module>
+    <module>core/cluster</module>
     <module>core/transport</module>
     <module>core/storage</module>
     <module>core/membership</module>
@@ -41,6 +43,8 @@
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
     <module>core/engine</module>
+    <module>core/security</module>
+    <module>testing/fixtures</module>
     <module>redis/lua</module>
     <module>client-java</module>
     <module>node</module>
@@ -183,7 +187,17 @@
 
       <dependency>
         <groupId>io.murmur</groupId>
-        <artifactId>murmur-kernel</artifactId>
+        <artifactId>murmur-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -209,6 +223,16 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

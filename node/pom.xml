@@ -17,7 +17,15 @@
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-kernel</artifactId>
+      <artifactId>murmur-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -50,6 +58,10 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-transport</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-security</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -137,6 +149,11 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Certificates for tests: good, expired, of another authority. -->

@@ -1,21 +1,22 @@
 package io.murmur.node;
 
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.IdentityClaim;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.ClusterId;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.memory.BudgetShare;
-import io.murmur.node.memory.ByteBudget;
-import io.murmur.node.security.Listening;
-import io.murmur.node.security.RefusalLog;
-import io.murmur.node.security.Security;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdentityClaim;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
+import io.murmur.security.Listening;
+import io.murmur.security.RefusalLog;
+import io.murmur.security.Security;
+import io.murmur.transport.BudgetShare;
+import io.murmur.transport.ByteBudget;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.Outbox;
 import io.murmur.transport.Transport;
@@ -119,7 +120,7 @@ public final class Server implements PeerLinks.WayBack {
                 Transport.SILENCE_SECONDS,
                 security,
                 channel -> channel.pipeline()
-                        .addLast(FRAMES, new FrameDecoder(new MessageCodec(clock), MAX_GREETING_BYTES))
+                        .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_GREETING_BYTES))
                         .addLast(new ServerConnection(this, receiver)));
         listening = bind(bootstrap, configuration.host(), configuration.port(), "port");
     }
@@ -141,13 +142,13 @@ public final class Server implements PeerLinks.WayBack {
     }
 
     Outbox outbox(Channel channel) {
-        return new Outbox(channel, new MessageCodec(clock), WireWriter.sharing(), MAX_WAITING_BYTES);
+        return new Outbox(channel, new PeerMessageCodec(clock), WireWriter.sharing(), MAX_WAITING_BYTES);
     }
 
     /** From here on frames may be long. */
     void letIn(Channel channel, FrameDecoder.Room room) {
         channel.pipeline()
-                .replace(FRAMES, FRAMES, new FrameDecoder(new MessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
+                .replace(FRAMES, FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
     }
 
     /** What a client may take of the room for long requests. */
