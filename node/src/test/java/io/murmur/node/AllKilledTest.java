@@ -19,14 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * All nodes are killed at the same moment under load, again and again, and then every acknowledged write is looked for. With {@code
- * -Dmurmur.kills=100} as often as one likes.
- */
-@Tag("slow")
+/** Kills all nodes at the same moment under load, repeatedly, and verifies that no acknowledged write is lost. */
 class AllKilledTest {
 
-    private static final int KILLS = Integer.getInteger("murmur.kills", 4);
     private static final int NODES = 3;
     private static final int WRITERS = 8;
     private static final int KEYS = 40;
@@ -41,15 +36,27 @@ class AllKilledTest {
     private final AtomicInteger acknowledged = new AtomicInteger();
 
     @Test
+    @Tag("slow")
     void everyAcknowledgedWriteIsFoundAfterAllNodesWereKilledAtOnce() throws Exception {
+        killAndVerify(2);
+    }
+
+    /** The system property {@code murmur.kills} sets the number of kills. */
+    @Test
+    @Tag("soak")
+    void everyAcknowledgedWriteIsFoundAfterManyKills() throws Exception {
+        killAndVerify(Integer.getInteger("murmur.kills", 8));
+    }
+
+    private void killAndVerify(int kills) throws Exception {
         Random random = new Random(19);
         List<Writer> writers = new ArrayList<>();
         for (int number = 0; number < WRITERS; number++) {
             writers.add(new Writer(number));
         }
         try (LocalCluster cluster = cluster(folder)) {
-            for (int kill = 1; kill <= KILLS; kill++) {
-                try (MurmurClient client = client(cluster)) {
+            for (int kill = 1; kill <= kills; kill++) {
+                try (MurmurClient client = NodeProcesses.client(cluster)) {
                     BlockingCache<String, String> cache = TestCluster.strings(client);
                     AtomicBoolean isOver = new AtomicBoolean();
                     List<Thread> threads = writers.stream()
@@ -63,11 +70,8 @@ class AllKilledTest {
                         thread.join();
                     }
                 }
-                cluster.startFounders();
-                for (int node = 0; node < NODES; node++) {
-                    cluster.awaitReady(node);
-                }
-                try (MurmurClient client = client(cluster)) {
+                NodeProcesses.startAll(cluster);
+                try (MurmurClient client = NodeProcesses.client(cluster)) {
                     BlockingCache<String, String> cache = TestCluster.strings(client);
                     for (Writer writer : writers) {
                         writer.check(cache, "after kill " + kill);
@@ -75,7 +79,7 @@ class AllKilledTest {
                 }
             }
         }
-        System.out.println(KILLS + " times all " + NODES + " nodes were killed at once; all of " + acknowledged
+        System.out.println(kills + " times all " + NODES + " nodes were killed at once; all of " + acknowledged
                 + " acknowledged writes were found");
     }
 
@@ -88,38 +92,14 @@ class AllKilledTest {
         }
     }
 
+    /** Starts three nodes with memtables and log segments so small that flushes and merges run when they die. */
     static LocalCluster cluster(Path folder) throws Exception {
-        LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                23_500 + (int) (ProcessHandle.current().pid() % 40) * 10,
+        return NodeProcesses.started(
+                folder,
                 NODES,
-                NODES,
-                // So small that flushes and merges are under way when the nodes die.
-                List.of(
-                        "--set",
-                        "storage.free-disk-floor=0",
-                        "--set",
-                        "shards=1",
-                        "--set",
-                        "storage.memtable-bytes=1MiB",
-                        "--set",
-                        "storage.log-segment-bytes=1MiB"),
-                List.of("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        cluster.prepareFolder();
-        cluster.checkPorts();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
-        return cluster;
-    }
-
-    static MurmurClient client(LocalCluster cluster) {
-        MurmurClient.Builder builder = MurmurClient.builder();
-        for (int node = 0; node < NODES; node++) {
-            builder.seed(cluster.address(node));
-        }
-        return builder.build();
+                "resp.hold-sockets=false",
+                "storage.memtable-bytes=1MiB",
+                "storage.log-segment-bytes=1MiB");
     }
 
     /** Writes ever greater numbers to keys of its own, and counts with a counter of its own. */

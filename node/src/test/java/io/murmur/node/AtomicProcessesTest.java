@@ -44,12 +44,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Atomic operations of several clients on three node processes, while one after the other is killed or stopped; then their histories. */
-@Tag("slow")
 class AtomicProcessesTest {
 
     private static final int NODES = 3;
     private static final int CLIENTS_PER_NODE = 2;
-    private static final int DISTURBANCES = 12;
+    private static final int MAX_DISTURBANCES = 24;
     private static final int OPERATIONS_BETWEEN = 400;
     private static final int OPERATIONS_MEANWHILE = 200;
 
@@ -69,8 +68,20 @@ class AtomicProcessesTest {
     private final AtomicBoolean isOver = new AtomicBoolean();
 
     @Test
+    @Tag("slow")
     void whatRealProcessesDidIsLinearizable() throws Exception {
-        try (LocalCluster cluster = cluster()) {
+        disturbAndCheck(3);
+    }
+
+    @Test
+    @Tag("soak")
+    void historiesAreLinearizableAfterManyKillsAndPauses() throws Exception {
+        disturbAndCheck(12);
+    }
+
+    /** Continues past the given number of faults until one of them has left the outcome of an operation unknown. */
+    private void disturbAndCheck(int disturbances) throws Exception {
+        try (LocalCluster cluster = NodeProcesses.started(folder, NODES, "resp.hold-sockets=false")) {
             List<MurmurClient> clients = new ArrayList<>();
             List<Thread> threads = new ArrayList<>();
             for (int node = 0; node < NODES; node++) {
@@ -82,7 +93,7 @@ class AtomicProcessesTest {
                 }
             }
 
-            for (int i = 0; i < DISTURBANCES; i++) {
+            for (int i = 0; i < disturbances || (unknown.get() == 0 && i < MAX_DISTURBANCES); i++) {
                 disturb(cluster, i % NODES, i % 2 == 0);
             }
 
@@ -94,29 +105,11 @@ class AtomicProcessesTest {
             clients.forEach(MurmurClient::close);
         }
 
-        assertThat(done.get()).as("operations done").isGreaterThan(DISTURBANCES * OPERATIONS_BETWEEN);
+        assertThat(done.get()).as("operations done").isGreaterThan(disturbances * OPERATIONS_BETWEEN);
         assertThat(unknown.get()).as("outcomes unknown").isPositive();
         LinearizabilityCheck check = new LinearizabilityCheck(Duration.ZERO);
         history.forEach(
                 (key, all) -> assertThat(check.check(List.copyOf(all))).as(key).isEqualTo(new Verdict.Linearizable()));
-    }
-
-    private LocalCluster cluster() throws Exception {
-        int base = 23_000 + (int) (ProcessHandle.current().pid() % 300) * 10;
-        LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                base,
-                NODES,
-                NODES,
-                List.of("--set", "storage.free-disk-floor=0", "--set", "shards=1"),
-                List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        cluster.prepareFolder();
-        cluster.checkPorts();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
-        return cluster;
     }
 
     /** One that turns to this node as long as that answers, so that all of them coordinate. */

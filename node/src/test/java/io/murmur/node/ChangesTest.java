@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterators;
 import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
-import io.murmur.client.CacheOptions;
 import io.murmur.client.CallOptions;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
@@ -28,7 +27,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -48,7 +46,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Followers of the changes to a cache, on three nodes. What they are told while nodes fail, the simulator shows. */
 @Timeout(120)
@@ -57,23 +55,23 @@ class ChangesTest {
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
     private static final Duration A_MOMENT = Duration.ofMillis(100);
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private final AtomicReference<TestCluster> started = new AtomicReference<>();
     private final AtomicReference<MurmurClient> connected = new AtomicReference<>();
+    private String followed = "";
 
     @BeforeEach
     void start() throws Exception {
-        started.set(TestCluster.started(folder, "a", "b", "c"));
+        started.set(CLUSTER.get());
         connected.set(cluster().client());
-        connected.get().createCache("followed", CacheOptions.DEFAULT).join();
+        followed = CLUSTER.newCache();
     }
 
     @AfterEach
     void stop() throws Exception {
         connected.get().close();
-        cluster().close();
     }
 
     private TestCluster cluster() {
@@ -81,7 +79,7 @@ class ChangesTest {
     }
 
     private Cache<String, String> cache() {
-        return connected.get().cache("followed", Codec.string(), Codec.string());
+        return connected.get().cache(followed, Codec.string(), Codec.string());
     }
 
     private void put(String key, String value) {
@@ -113,8 +111,10 @@ class ChangesTest {
 
             put("a", "1");
             put("a", "2");
-            cache().blocking().put("short", "1", QUORUM.withTimeToLive(Duration.ofSeconds(5)));
+            put("short", "1");
             follow(feed, copy, Map.of("before", "1", "a", "2", "short", "1"));
+
+            cache().blocking().put("short", "1", QUORUM.withTimeToLive(Duration.ofMillis(700)));
             cache().blocking().delete("before", QUORUM);
             follow(feed, copy, Map.of("a", "2"));
 
@@ -123,7 +123,7 @@ class ChangesTest {
             follow(feed, copy, Map.of("b", "3"));
 
             try (RespClient redis = new RespClient(cluster().node("a").respPort())) {
-                assertThat(redis.ask("SELECT", "followed")).isEqualTo("OK");
+                assertThat(redis.ask("SELECT", followed)).isEqualTo("OK");
                 assertThat(redis.ask("HSET", "hash", "field", "value")).isEqualTo("1");
             }
             follow(feed, copy, Map.of("b", "3", "hash", "unreadable"));
@@ -280,9 +280,9 @@ class ChangesTest {
 
         BlockingCache<Key, byte[]> stored = connected
                 .get()
-                .cache("followed", Codec.of(Key::bytes, bytes -> new Key("followed", bytes)), Codec.stored())
+                .cache(followed, Codec.of(Key::bytes, bytes -> new Key(followed, bytes)), Codec.stored())
                 .blocking();
-        Key group = FollowerEntry.group("followed", "subscriber").key();
+        Key group = FollowerEntry.group(followed, "subscriber").key();
         byte[] before = stored.get(group).orElseThrow();
         Await.until(
                 "it tells its group that it lives, while a change waits",
@@ -350,7 +350,7 @@ class ChangesTest {
                 .setOut(new PrintWriter(out))
                 .execute(
                         "changes",
-                        "followed",
+                        followed,
                         "--group",
                         "lines",
                         "--most",
@@ -428,7 +428,7 @@ class ChangesTest {
                 .execute(
                         "cache",
                         "show",
-                        "followed",
+                        followed,
                         "--http",
                         "127.0.0.1:" + cluster().node("b").httpPort());
         return out.toString();
@@ -437,7 +437,7 @@ class ChangesTest {
     @Test
     void eventsOverHttpGoOnFromTheirIdAtAnotherNode() throws Exception {
         put("long", "x".repeat(3 << 20));
-        assertThat(Http.get(cluster().node("a"), "/changes/followed").statusCode())
+        assertThat(Http.get(cluster().node("a"), "/changes/" + followed).statusCode())
                 .isEqualTo(401);
         assertThat(events("a", "1.1.1.99999.0.-").statusCode()).isEqualTo(400);
         String id;
@@ -447,7 +447,7 @@ class ChangesTest {
             assertThat(next(lines, "data: ").length()).isGreaterThan(3 << 20);
             connected
                     .get()
-                    .cache("followed", Codec.string(), Codec.bytes())
+                    .cache(followed, Codec.string(), Codec.bytes())
                     .blocking()
                     .put("bytes", new byte[] {-1});
             assertThat(next(lines, "data: ")).contains("\"key\":\"bytes\",\"valueBase64\":\"/w==\"");
@@ -465,7 +465,7 @@ class ChangesTest {
         Node node = cluster().node(name);
         return HttpClient.newHttpClient()
                 .send(
-                        Http.request(node, "/changes/followed")
+                        Http.request(node, "/changes/" + followed)
                                 .header("Authorization", "Bearer " + TestCluster.token(node))
                                 .header("Last-Event-ID", lastId)
                                 .build(),
@@ -496,7 +496,7 @@ class ChangesTest {
             node.shards()
                     .get(shard)
                     .loop()
-                    .run(() -> storage.uses().find("followed", Long.MAX_VALUE, 1000, used::complete));
+                    .run(() -> storage.uses().find(followed, Long.MAX_VALUE, 1000, used::complete));
             assertThat(used.join()).allMatch(one -> ReservedKey.is(one.key()));
         }
     }

@@ -104,10 +104,12 @@ class ClusterOverTlsTest {
             Authority renewed = new Authority(folder, "new-ca");
             String both = Files.readString(files.file("ca.pem")) + Files.readString(files.file("new-ca.pem"));
             Files.writeString(files.file("ca.pem"), both);
+            cluster.reloadSecurityFiles();
             log.await("the certificates have changed and count from now on (reload 1)");
             renewed.issue("a");
             renewed.issue("b");
             renewed.issue("c");
+            cluster.reloadSecurityFiles();
 
             Await.until("a client that trusts the new authority alone is let in", () -> {
                 try (MurmurClient client = MurmurClient.builder()
@@ -123,6 +125,7 @@ class ClusterOverTlsTest {
             assertServes(old);
 
             Files.writeString(files.file("a.key"), Files.readString(files.file("b.key")));
+            cluster.reloadSecurityFiles();
             log.await("ERROR the certificates have changed and cannot be used", "a.key (tls.key) is not the key of");
             try (MurmurClient client = cluster.client()) {
                 assertServes(client);
@@ -137,16 +140,19 @@ class ClusterOverTlsTest {
             cache.put("key", "value");
 
             files.users(SecurityFiles.user("alice", "{ default: [read] }"));
+            cluster.reloadSecurityFiles();
             // With another hash of the same password she would have to come again.
             log.await("refused 127.0.0.1", "user 'alice' has a new secret");
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");
 
             files.users("users: none");
+            cluster.reloadSecurityFiles();
             log.await("ERROR the users have changed and cannot be used", "must be a list of users");
             assertThat(cache.get("key")).contains("value");
 
             files.users(SecurityFiles.tokenUser());
+            cluster.reloadSecurityFiles();
             log.await("refused 127.0.0.1", "user 'alice' is no user any more");
             Await.until("no node has her", () -> client.connectedNodes() == 0);
             assertThatThrownBy(() -> cache.get("key"))
@@ -170,12 +176,14 @@ class ClusterOverTlsTest {
     void anOpenConnectionStaysWhenItsRightsAloneChange() throws IOException {
         String entry = SecurityFiles.user("alice", "{ default: [read, write] }");
         files.users(entry);
+        cluster.reloadSecurityFiles();
         Await.until("the new hash counts", () -> linesWith("the users have changed") == 3);
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             files.users(entry.replace("[read, write]", "[read]"));
+            cluster.reloadSecurityFiles();
 
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");

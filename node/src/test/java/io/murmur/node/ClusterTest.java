@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in three zones, in one process, over real sockets and files. */
@@ -39,29 +40,31 @@ class ClusterTest {
 
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
 
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
     @TempDir
     private Path folder = Path.of(".");
 
     @Test
     void whatIsWrittenAtQuorumThroughOneNodeIsReadAtQuorumThroughAnother() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            for (String writer : List.of("a", "b", "c")) {
-                try (MurmurClient client = cluster.client();
-                        RawConnection reader = RawConnection.greeted(cluster.port("a"))) {
-                    BlockingCache<String, String> cache = TestCluster.strings(client);
-                    cache.put("key", writer, QUORUM);
+        TestCluster cluster = CLUSTER.get();
+        for (String writer : List.of("a", "b", "c")) {
+            try (MurmurClient client = cluster.client();
+                    RawConnection reader = RawConnection.greeted(cluster.port("a"))) {
+                BlockingCache<String, String> cache = TestCluster.strings(client);
+                cache.put("key", writer, QUORUM);
 
-                    assertThat(cache.get("key", QUORUM)).contains(writer);
-                    assertThat(Requests.get(reader, "key")).isEqualTo(writer);
-                }
+                assertThat(cache.get("key", QUORUM)).contains(writer);
+                assertThat(Requests.get(reader, "key")).isEqualTo(writer);
             }
         }
     }
 
     @Test
     void aDeletedValueIsGoneAndAnExpiredOneToo() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client()) {
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("deleted", "value", QUORUM);
             cache.put("expiring", "value", QUORUM.withTimeToLive(Duration.ofMillis(1)));
@@ -77,8 +80,8 @@ class ClusterTest {
     void whatManyClientsCountAddsUpAndOneOfThemIsFirst() throws Exception {
         int clients = 6;
         int times = 20;
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient first = cluster.client();
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient first = cluster.client();
                 MurmurClient second = cluster.client()) {
             List<CompletableFuture<Boolean>> counted = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
@@ -108,8 +111,8 @@ class ClusterTest {
 
     @Test
     void batchesAreSplitByShardAndComeBackInTheOrderOfTheirKeys() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client();
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient client = cluster.client();
                 RawConnection raw = RawConnection.greeted(cluster.port("b"))) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             Map<String, String> entries = new TreeMap<>();
@@ -181,13 +184,12 @@ class ClusterTest {
 
     @Test
     void everyNodeHasTheSameRing() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            assertThat(owners(cluster, "a", 5)).hasSize(3);
-            for (int partition = 0; partition < 16; partition++) {
-                List<NodeId> owners = owners(cluster, "a", partition);
-                assertThat(owners(cluster, "b", partition)).isEqualTo(owners);
-                assertThat(owners(cluster, "c", partition)).isEqualTo(owners);
-            }
+        TestCluster cluster = CLUSTER.get();
+        assertThat(owners(cluster, "a", 5)).hasSize(3);
+        for (int partition = 0; partition < 16; partition++) {
+            List<NodeId> owners = owners(cluster, "a", partition);
+            assertThat(owners(cluster, "b", partition)).isEqualTo(owners);
+            assertThat(owners(cluster, "c", partition)).isEqualTo(owners);
         }
     }
 

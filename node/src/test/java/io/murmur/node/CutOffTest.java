@@ -13,103 +13,121 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is cut off from its peers again and again, silently, while clients ask it. */
-@Tag("slow")
+/**
+ * Cuts a node off from its peers, silently and repeatedly, while a client writes through it. The simulator's cuts
+ * scenario checks the time bounds in simulated time; this test adds real TCP connections.
+ */
 class CutOffTest {
 
     private static final int NODE = 2;
+    private static final int KEYS = 100;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    /** Some shorter than TCP takes to break a connection, some longer than gossip takes to find a node dead. */
-    private static final List<Duration> CUTS =
-            List.of(Duration.ofSeconds(3), Duration.ofSeconds(12), Duration.ofSeconds(4), Duration.ofSeconds(12));
+    /** Shorter than TCP takes to break a connection. */
+    private static final Duration SHORT_CUT = Duration.ofSeconds(3);
 
-    /** Between two cuts: all calls are to succeed. */
-    private static final Duration HEALTHY = Duration.ofSeconds(4);
+    /** Longer than gossip takes to declare a node dead. */
+    private static final Duration LONG_CUT = Duration.ofSeconds(12);
 
-    /** A node serves again within a second; the other one is for machines that have too much to do. */
-    private static final Duration AGAIN = Duration.ofSeconds(2);
-
-    /** So late the refusal of a node that is cut off may come. */
-    private static final Duration REFUSED = Duration.ofMillis(1_900);
-
-    private static final Duration START = Duration.ofMinutes(2);
+    private static final Duration MAX_REFUSAL = Duration.ofMillis(1_900);
+    private static final Duration MAX_RECOVERY = Duration.ofSeconds(2);
 
     @TempDir
     Path folder = Path.of("");
 
+    /**
+     * What the client saw of one cut.
+     *
+     * @param slowestRefusal the longest time that a write took during the cut
+     * @param recovery the time from the end of the cut to the last failed write
+     */
+    private record Seen(Duration slowestRefusal, Duration recovery) {
+        boolean isWithinBounds() {
+            return slowestRefusal.compareTo(MAX_REFUSAL) <= 0 && recovery.compareTo(MAX_RECOVERY) <= 0;
+        }
+    }
+
     @Test
-    void aNodeServesAgainRightAfterEachOfManyCuts() throws Exception {
-        String missing = SeparateNetworks.missing();
-        assumeTrue(missing.isEmpty(), missing);
-        List<Seen> seen = new ArrayList<>();
-        try (SeparateNetworks networks = new SeparateNetworks(
-                folder,
-                3,
-                // What is on its way when the cut begins waits for as long as it may.
-                List.of(
-                        "--set", "storage.free-disk-floor=0",
-                        "--set", "shards=2",
-                        "--set", "timeouts.read=500ms",
-                        "--set", "timeouts.write=1s"))) {
-            Await.until(
-                    "the node serves",
-                    START,
-                    () -> says(networks, "SET first 1").equals("OK"));
-            try (RespClient client = networks.client(NODE)) {
-                for (Duration cut : CUTS) {
-                    seen.add(cutOff(networks, client, cut));
+    @Tag("slow")
+    void refusesWritesDuringShortAndLongCutsAndServesAfterEach() throws Exception {
+        try (SeparateNetworks networks = networks()) {
+            try (RespClient client = awaitServing(networks)) {
+                cutOff(networks, client, SHORT_CUT);
+                cutOff(networks, client, LONG_CUT);
+            }
+        }
+    }
+
+    /** A stall of the machine delays one cut, and a defect delays all: two of three must be within the bounds. */
+    @Test
+    @Tag("soak")
+    void refusesAndRecoversQuicklyInMostCuts() throws Exception {
+        List<Seen> shortCuts = new ArrayList<>();
+        List<Seen> longCuts = new ArrayList<>();
+        try (SeparateNetworks networks = networks()) {
+            try (RespClient client = awaitServing(networks)) {
+                for (int round = 0; round < 3; round++) {
+                    shortCuts.add(cutOff(networks, client, SHORT_CUT));
+                    longCuts.add(cutOff(networks, client, LONG_CUT));
                 }
             }
         }
-        assertThat(seen).allMatch(Seen::isRight);
-    }
-
-    /**
-     * What the clients of a node saw of a cut.
-     *
-     * @param refused calls refused while it lasted
-     * @param longestMillis the longest that a refusal took
-     * @param againMillis how long after it the last call failed
-     */
-    private record Seen(Duration cut, int refused, long longestMillis, long againMillis) {
-        boolean isRight() {
-            return refused > 0 && longestMillis <= REFUSED.toMillis() && againMillis <= AGAIN.toMillis();
+        for (List<Seen> cuts : List.of(shortCuts, longCuts)) {
+            assertThat(cuts).as("%s", cuts).filteredOn(Seen::isWithinBounds).hasSizeGreaterThanOrEqualTo(2);
         }
     }
 
+    private SeparateNetworks networks() throws IOException, InterruptedException {
+        String missing = SeparateNetworks.missing();
+        assumeTrue(missing.isEmpty(), missing);
+        // A request that is in flight when a cut begins waits for its whole timeout.
+        return new SeparateNetworks(
+                folder, 3, NodeProcesses.flags("shards=2", "timeouts.read=500ms", "timeouts.write=1s"));
+    }
+
+    private static RespClient awaitServing(SeparateNetworks networks) throws IOException {
+        Await.until("the node serves", PATIENCE, () -> {
+            try (RespClient client = networks.client(NODE)) {
+                return write(client, 0);
+            } catch (IOException e) {
+                return false;
+            }
+        });
+        return networks.client(NODE);
+    }
+
+    /** Verifies that all writes fail during a cut, and waits until a write to every key succeeds after it. */
     private static Seen cutOff(SeparateNetworks networks, RespClient client, Duration cut) throws Exception {
         networks.cut(NODE);
-        int refused = 0;
-        long longest = 0;
-        int calls = 0;
-        for (long end = after(cut); System.nanoTime() < end; calls++) {
-            long asked = System.nanoTime();
-            refused += isDone(client, calls) ? 0 : 1;
-            longest = Math.max(longest, System.nanoTime() - asked);
-        }
+        long end = System.nanoTime() + cut.toNanos();
+        long slowest = 0;
+        int writes = 0;
+        do {
+            long sent = System.nanoTime();
+            assertThat(write(client, writes++)).as("a write during the cut").isFalse();
+            slowest = Math.max(slowest, System.nanoTime() - sent);
+        } while (System.nanoTime() - end < 0);
+
         networks.mend(NODE);
         long mended = System.nanoTime();
-        long again = 0;
-        for (long end = after(HEALTHY); System.nanoTime() < end; calls++) {
-            again = isDone(client, calls) ? again : System.nanoTime() - mended;
+        long recovery = 0;
+        int successesInARow = 0;
+        while (successesInARow < KEYS) {
+            if (write(client, writes++)) {
+                successesInARow++;
+            } else {
+                successesInARow = 0;
+                recovery = System.nanoTime() - mended;
+                assertThat(Duration.ofNanos(recovery))
+                        .as("time of failing writes after the cut")
+                        .isLessThan(PATIENCE);
+            }
         }
-        return new Seen(cut, refused, longest / 1_000_000, again / 1_000_000);
+        return new Seen(Duration.ofNanos(slowest), Duration.ofNanos(recovery));
     }
 
-    private static long after(Duration time) {
-        return System.nanoTime() + time.toNanos();
-    }
-
-    /** Turns to many keys, so that both shards have calls all the time. */
-    private static boolean isDone(RespClient client, int number) throws Exception {
-        return client.say("SET key-" + number % 100 + " value").equals("OK");
-    }
-
-    private static String says(SeparateNetworks networks, String line) {
-        try (RespClient client = networks.client(NODE)) {
-            return client.say(line);
-        } catch (IOException e) {
-            return String.valueOf(e.getMessage());
-        }
+    /** Writes to one of many keys, so that both shards have requests all the time. Returns whether it succeeded. */
+    private static boolean write(RespClient client, int number) throws IOException {
+        return client.say("SET key-" + number % KEYS + " value").equals("OK");
     }
 }

@@ -42,7 +42,7 @@ class EvictingProcessesTest {
     @Test
     void nothingOldComesBackFromANodeThatWasAway() throws Exception {
         try (LocalCluster cluster = AllKilledTest.cluster(folder);
-                MurmurClient client = AllKilledTest.client(cluster)) {
+                MurmurClient client = NodeProcesses.client(cluster)) {
             fill(client, CLEARED, "old", QUORUM.withLevel(ConsistencyLevel.ALL));
             for (String name : EVICTING) {
                 client.createCache(

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,7 @@ class FrozenProcessTest {
 
     @Test
     void whatWasGivenUpAndDoneElsewhereIsNotDoneOnceTheNodeGoesOn() throws Exception {
-        try (LocalCluster cluster = cluster();
+        try (LocalCluster cluster = NodeProcesses.started(folder, NODES);
                 RespClient elsewhere = new RespClient(cluster.respPort(1))) {
             RespClient known = new RespClient(cluster.respPort(0));
             assertThat(known.say("SET key first")).isEqualTo("OK");
@@ -86,22 +85,5 @@ class FrozenProcessTest {
         String pid = String.valueOf(cluster.process(0).pid());
         assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().waitFor())
                 .isZero();
-    }
-
-    private LocalCluster cluster() throws IOException, InterruptedException {
-        LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                23_900 + (int) (ProcessHandle.current().pid() % 10) * 10,
-                NODES,
-                NODES,
-                List.of("--set", "storage.free-disk-floor=0", "--set", "shards=1"),
-                List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        cluster.prepareFolder();
-        cluster.checkPorts();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
-        return cluster;
     }
 }

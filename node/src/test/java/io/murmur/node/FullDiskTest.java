@@ -44,7 +44,7 @@ class FullDiskTest {
     void aFullDiskRefusesWritesByNameAndNothingElseAndIsOverOnceThereIsRoom(String floor) throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
         try (LocalCluster cluster = cluster(floor)) {
-            try (MurmurClient client = client(cluster)) {
+            try (MurmurClient client = NodeProcesses.client(cluster)) {
                 BlockingCache<String, String> cache = TestCluster.strings(client);
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "before-" + key, ALL);
@@ -149,7 +149,7 @@ class FullDiskTest {
     private LocalCluster cluster(String floor) throws Exception {
         LocalCluster cluster = new LocalCluster(
                 folder.resolve("cluster"),
-                24_000 + (int) (ProcessHandle.current().pid() % 90) * 10,
+                NodeProcesses.basePort(),
                 NODES,
                 NODES,
                 List.of(
@@ -158,12 +158,13 @@ class FullDiskTest {
                         "--set",
                         "shards=1",
                         "--set",
+                        "resp.hold-sockets=false",
+                        "--set",
                         "storage.memtable-bytes=1MiB",
                         "--set",
                         "storage.log-segment-bytes=1MiB"),
                 List.of("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         cluster.prepareFolder();
-        cluster.checkPorts();
         for (int node = 0; node < NODES; node++) {
             Path image = folder.resolve(LocalCluster.name(node) + ".image");
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -173,10 +174,7 @@ class FullDiskTest {
             run("mkfs.ext4", "-q", "-m", "0", image.toString());
             run("mount", "-o", "loop", image.toString(), mount(node).toString());
         }
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        NodeProcesses.startAll(cluster);
         return cluster;
     }
 
@@ -186,13 +184,5 @@ class FullDiskTest {
         assertThat(process.waitFor())
                 .as("%s: %s", String.join(" ", command), said)
                 .isZero();
-    }
-
-    private static MurmurClient client(LocalCluster cluster) {
-        MurmurClient.Builder builder = MurmurClient.builder();
-        for (int node = 0; node < NODES; node++) {
-            builder.seed(cluster.address(node));
-        }
-        return builder.build();
     }
 }

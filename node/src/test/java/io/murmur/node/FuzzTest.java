@@ -39,7 +39,6 @@ class FuzzTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("soak")
     void aMillionBadFramesLeaveANodeServing() throws Exception {
         leaveANodeServing(1_000_000);

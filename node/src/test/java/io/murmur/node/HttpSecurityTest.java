@@ -170,6 +170,7 @@ class HttpSecurityTest {
         try (InputStream ofRoot = events(basic("root", "rootroot")).join().body();
                 InputStream ofToken = events("Bearer " + token).join().body()) {
             files.users(SecurityFiles.user("alice", "{ \"*\": [read] }"));
+            cluster.reloadSecurityFiles();
 
             ofRoot.readAllBytes();
 

@@ -25,10 +25,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators see of a node. */
 class HttpTest {
+
+    @RegisterExtension
+    static final SharedCluster ONE_NODE = new SharedCluster("a");
 
     @TempDir
     private Path folder = Path.of(".");
@@ -41,13 +45,12 @@ class HttpTest {
 
     @Test
     void aNodeThatServesIsLiveAndReady() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            Node node = cluster.node("a");
+        TestCluster cluster = ONE_NODE.get();
+        Node node = cluster.node("a");
 
-            assertThat(get(node, "/health/live").statusCode()).isEqualTo(200);
-            assertThat(get(node, "/health/ready").statusCode()).isEqualTo(200);
-            assertThat(get(node, "/health/ready?verbose").body()).contains("\"ready\"");
-        }
+        assertThat(get(node, "/health/live").statusCode()).isEqualTo(200);
+        assertThat(get(node, "/health/ready").statusCode()).isEqualTo(200);
+        assertThat(get(node, "/health/ready?verbose").body()).contains("\"ready\"");
     }
 
     @Test
@@ -150,28 +153,27 @@ class HttpTest {
 
     @Test
     void anythingElseIsAnErrorInJson() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            Node node = cluster.node("a");
+        TestCluster cluster = ONE_NODE.get();
+        Node node = cluster.node("a");
 
-            HttpResponse<String> missing = get(node, "/nothing");
-            HttpResponse<String> posted = send(
-                    request(node, "/ring").POST(BodyPublishers.ofString("x")).build());
-            HttpResponse<String> large = send(request(node, "/ring")
-                    .POST(BodyPublishers.ofByteArray(new byte[1 << 19]))
-                    .build());
+        HttpResponse<String> missing = get(node, "/nothing");
+        HttpResponse<String> posted = send(
+                request(node, "/ring").POST(BodyPublishers.ofString("x")).build());
+        HttpResponse<String> large = send(request(node, "/ring")
+                .POST(BodyPublishers.ofByteArray(new byte[1 << 19]))
+                .build());
 
-            assertThat(missing.statusCode()).isEqualTo(404);
-            assertThat(json(missing).path("error").asText()).contains("/metrics");
-            assertThat(posted.statusCode()).isEqualTo(405);
-            assertThat(posted.headers().firstValue("allow")).contains("GET, HEAD");
-            assertThat(large.statusCode()).isEqualTo(405);
-        }
+        assertThat(missing.statusCode()).isEqualTo(404);
+        assertThat(json(missing).path("error").asText()).contains("/metrics");
+        assertThat(posted.statusCode()).isEqualTo(405);
+        assertThat(posted.headers().firstValue("allow")).contains("GET, HEAD");
+        assertThat(large.statusCode()).isEqualTo(405);
     }
 
     @Test
     void aRequestThatComesInPiecesIsAnswered() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                Socket socket = connect(cluster.node("a"))) {
+        TestCluster cluster = ONE_NODE.get();
+        try (Socket socket = connect(cluster.node("a"))) {
             socket.setTcpNoDelay(true);
             for (String piece :
                     List.of("GE", "T /health/li", "ve HTTP/1.1\r\nHo", "st: a\r\nConnection: close\r\n", "\r\n")) {
@@ -188,8 +190,8 @@ class HttpTest {
 
     @Test
     void anEndlessRequestIsCutOff() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                Socket body = connect(cluster.node("a"));
+        TestCluster cluster = ONE_NODE.get();
+        try (Socket body = connect(cluster.node("a"));
                 Socket header = connect(cluster.node("a"))) {
             body.getOutputStream()
                     .write("GET /ring HTTP/1.1\r\nContent-Length: 999999999\r\n\r\n"
@@ -210,8 +212,8 @@ class HttpTest {
 
     @Test
     void whatIsNoHttpIsAnsweredWith400AndClosed() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                Socket socket = connect(cluster.node("a"))) {
+        TestCluster cluster = ONE_NODE.get();
+        try (Socket socket = connect(cluster.node("a"))) {
             socket.getOutputStream().write("\u0001\u0002 nonsense\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
@@ -222,8 +224,8 @@ class HttpTest {
 
     @Test
     void answersToRequestsThatCameTogetherLeaveInOrder() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                Socket socket = connect(cluster.node("a"))) {
+        TestCluster cluster = ONE_NODE.get();
+        try (Socket socket = connect(cluster.node("a"))) {
             String together = "GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n".repeat(20)
                     + "GET /nothing HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 
@@ -272,8 +274,8 @@ class HttpTest {
 
     @Test
     void aConnectionStaysOpenForTheNextRequest() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                Socket socket = connect(cluster.node("a"))) {
+        TestCluster cluster = ONE_NODE.get();
+        try (Socket socket = connect(cluster.node("a"))) {
             InputStream in = socket.getInputStream();
             for (int i = 0; i < 3; i++) {
                 socket.getOutputStream()

@@ -8,7 +8,6 @@ import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +28,7 @@ class IdentityProcessesTest {
     @Test
     void aCopyEndsWithAnErrorAndAStrangerIsCountedAndChangesNothing() throws Exception {
         try (LocalCluster cluster = AllKilledTest.cluster(folder);
-                MurmurClient client = AllKilledTest.client(cluster)) {
+                MurmurClient client = NodeProcesses.client(cluster)) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
@@ -75,12 +74,7 @@ class IdentityProcessesTest {
 
     private static LocalCluster alone(Path folder, int port) throws IOException {
         LocalCluster one = new LocalCluster(
-                folder,
-                port,
-                1,
-                1,
-                List.of("--set", "storage.free-disk-floor=0", "--set", "shards=1"),
-                List.of("-Xmx96m"));
+                folder, port, 1, 1, NodeProcesses.flags("resp.hold-sockets=false"), NodeProcesses.JVM_FLAGS);
         one.prepareFolder();
         return one;
     }

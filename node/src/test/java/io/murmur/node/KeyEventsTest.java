@@ -10,7 +10,6 @@ import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What Redis clients hear of keys that others change at other nodes (notify-keyspace-events). */
 @Timeout(60)
@@ -136,10 +135,11 @@ class KeyEventsTest {
 
     private static final String CHANNEL = "__keyevent@0__:";
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private TestCluster cluster;
+    private String cacheName;
     private RespClient writer;
     private RespClient listener;
 
@@ -148,20 +148,22 @@ class KeyEventsTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.started(folder, "a", "b", "c");
+        cluster = CLUSTER.get();
+        cacheName = CLUSTER.newCache();
         writer = client("a");
         listener = client("b");
     }
 
     private RespClient client(String node) throws IOException {
-        return new RespClient(cluster.node(node).respPort());
+        RespClient client = new RespClient(cluster.node(node).respPort());
+        assertThat(client.say("MURMUR CACHE " + cacheName)).isEqualTo("OK");
+        return client;
     }
 
     @AfterEach
     void stop() throws IOException {
         writer.close();
         listener.close();
-        cluster.close();
     }
 
     /** As {@code set key}, until somebody has published this. */
@@ -285,9 +287,9 @@ class KeyEventsTest {
     }
 
     /** A group's place in the changes is in the cache, and no entry of it. */
-    private static void followOnce(MurmurClient client) {
+    private void followOnce(MurmurClient client) {
         try (ChangeFeed<String, String> feed =
-                client.cache("default", Codec.string(), Codec.string()).changes("group")) {
+                client.cache(cacheName, Codec.string(), Codec.string()).changes("group")) {
             feed.next(Duration.ZERO);
             feed.acknowledge();
         }
@@ -298,7 +300,8 @@ class KeyEventsTest {
         writer.say("CONFIG SET notify-keyspace-events EAno");
         listener.say("PSUBSCRIBE *");
         try (MurmurClient client = cluster.client()) {
-            BlockingCache<String, String> cache = TestCluster.strings(client);
+            BlockingCache<String, String> cache =
+                    client.cache(cacheName, Codec.string(), Codec.string()).blocking();
             followOnce(client);
             cache.put("k", "1");
             cache.put("k", "2", CallOptions.DEFAULT.withTimeToLive(Duration.ofMinutes(1)));

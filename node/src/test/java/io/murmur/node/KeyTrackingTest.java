@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a Redis client that keeps values hears when others change them at other nodes (CLIENT TRACKING). */
 @Timeout(60)
@@ -19,8 +18,8 @@ class KeyTrackingTest {
 
     private static final String ALL = ">[\"invalidate\", nil]";
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private TestCluster cluster;
     private RespClient writer;
@@ -31,9 +30,12 @@ class KeyTrackingTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.started(folder, "a", "b", "c");
+        cluster = CLUSTER.get();
         writer = new RespClient(cluster.node("a").respPort());
         reader = new RespClient(cluster.node("b").respPort());
+        String cache = CLUSTER.newCache();
+        writer.say("MURMUR CACHE " + cache);
+        reader.say("MURMUR CACHE " + cache);
         reader.say("HELLO 3");
     }
 
@@ -41,7 +43,6 @@ class KeyTrackingTest {
     void stop() throws IOException {
         writer.close();
         reader.close();
-        cluster.close();
     }
 
     private static String changed(String key) {
@@ -120,11 +121,29 @@ class KeyTrackingTest {
 
     @Test
     void whatHasExpiredIsToldOf() throws Exception {
-        writer.say("SET key 1 PX 3000");
-        reader.say("CLIENT TRACKING ON");
-        assertThat(reader.say("GET key")).isEqualTo("\"1\"");
+        assertExpiryInvalidates(key -> reader.say("GET " + key).equals("\"1\""));
+    }
 
-        assertThat(reader.receive()).isEqualTo(changed("key"));
+    private interface Read {
+        boolean finds(String key) throws IOException;
+    }
+
+    /** Repeats with a new key and connection when the machine is so slow that the key expires before it is read. */
+    private void assertExpiryInvalidates(Read read) throws IOException {
+        String selectCache = "MURMUR CACHE " + writer.say("MURMUR CACHE").replace("\"", "");
+        for (int attempt = 1; ; attempt++) {
+            String key = "key-" + attempt;
+            writer.say("SET " + key + " 1 PX " + 300 * attempt);
+            reader.say("CLIENT TRACKING ON");
+            if (read.finds(key)) {
+                assertThat(reader.receive()).isEqualTo(changed(key));
+                return;
+            }
+            reader.close();
+            reader = reader.another();
+            reader.say(selectCache);
+            reader.say("HELLO 3");
+        }
     }
 
     @Test
@@ -168,13 +187,11 @@ class KeyTrackingTest {
 
     @Test
     void whatATransactionHasReadIsToldOfWhenItHasExpired() throws Exception {
-        writer.say("SET key 1 PX 3000");
-        reader.say("CLIENT TRACKING ON");
-        reader.say("MULTI");
-        reader.say("GET key");
-        assertThat(reader.say("EXEC")).isEqualTo("[\"1\"]");
-
-        assertThat(reader.receive()).isEqualTo(changed("key"));
+        assertExpiryInvalidates(key -> {
+            reader.say("MULTI");
+            reader.say("GET " + key);
+            return reader.say("EXEC").equals("[\"1\"]");
+        });
     }
 
     /** It may keep what it has written itself. */

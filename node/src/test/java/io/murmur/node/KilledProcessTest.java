@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -151,19 +150,6 @@ class KilledProcessTest {
     }
 
     private LocalCluster cluster(int nodes, boolean holdsSockets) throws IOException, InterruptedException {
-        LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                24_100 + (int) (ProcessHandle.current().pid() % 10) * 10,
-                nodes,
-                nodes,
-                List.of("--set", "storage.free-disk-floor=0", "--set", "resp.hold-sockets=" + holdsSockets),
-                List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        cluster.prepareFolder();
-        cluster.checkPorts();
-        cluster.startFounders();
-        for (int node = 0; node < nodes; node++) {
-            cluster.awaitReady(node);
-        }
-        return cluster;
+        return NodeProcesses.started(folder, nodes, "shards=2", "resp.hold-sockets=" + holdsSockets);
     }
 }

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three node processes with small heaps, and clients that write and read more at once than would fit into these. */
+@Tag("slow")
 class LongValuesTest {
 
     private static final int NODES = 3;
@@ -33,7 +35,7 @@ class LongValuesTest {
 
     @Test
     void nodesOutliveMoreLongValuesThanTheirHeapsHoldAndServeEverybodyElse() throws Exception {
-        int base = 26_000 + (int) (ProcessHandle.current().pid() % 300) * 10;
+        int base = NodeProcesses.basePort();
         List<String> settings = List.of(
                 "--set", "limits.max-value-bytes=2MiB", "--set", "timeouts.write=10s", "--set", "timeouts.read=10s");
         try (LocalCluster cluster = new LocalCluster(

@@ -14,10 +14,8 @@ import io.murmur.client.MurmurException;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.CacheSettings;
 import io.murmur.node.cli.Main;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +23,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,8 +36,9 @@ class MadeCachesTest {
     private static final CallOptions ALL = CallOptions.at(ConsistencyLevel.ALL);
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster(
+            Map.of("caches", "few:replicas=1", "resp.cache-by-prefix", "true"), "a", "b", "c");
 
     private TestCluster cluster;
 
@@ -49,16 +47,7 @@ class MadeCachesTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(folder, NODES, Map.of("caches", "few:replicas=1", "resp.cache-by-prefix", "true"));
-        for (String name : NODES) {
-            cluster.start(name);
-        }
-        cluster.awaitConnected();
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        cluster.close();
+        cluster = CLUSTER.get();
     }
 
     /** What a command has said, behind its exit code. */

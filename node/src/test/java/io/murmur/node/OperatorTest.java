@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,9 @@ import picocli.CommandLine;
 
 /** What an operator types, against nodes in this process, and the pages that the commands read. */
 class OperatorTest {
+
+    @RegisterExtension
+    static final SharedCluster ONE_NODE = new SharedCluster("a");
 
     @TempDir
     private Path folder = Path.of(".");
@@ -203,23 +207,21 @@ class OperatorTest {
                 "{\"change\": \"replace\", \"node\": \"a\", \"by\": \"x\"} | 'a' is alive: only a dead member is replaced",
             })
     void aChangeThatIsWrongIsRefusedAndSaysWhatWouldBeRight(String body, String reason) throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            HttpResponse<String> answer = post(cluster.node("a"), body, "application/json");
+        TestCluster cluster = ONE_NODE.get();
+        HttpResponse<String> answer = post(cluster.node("a"), body, "application/json");
 
-            assertThat(answer.statusCode()).isEqualTo(400);
-            assertThat(json(answer).path("error").asText()).contains(reason);
-            assertThat(ring(cluster.node("a")).epoch()).isEqualTo(1);
-        }
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(json(answer).path("error").asText()).contains(reason);
+        assertThat(ring(cluster.node("a")).epoch()).isEqualTo(1);
     }
 
     /** A page in a browser may post plain text to any port of its machine, and must not change the ring. */
     @Test
     void aChangeIsToBeDeclaredAsJson() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            assertThat(post(cluster.node("a"), "{\"change\": \"abort\"}", "text/plain")
-                            .statusCode())
-                    .isEqualTo(415);
-        }
+        TestCluster cluster = ONE_NODE.get();
+        assertThat(post(cluster.node("a"), "{\"change\": \"abort\"}", "text/plain")
+                        .statusCode())
+                .isEqualTo(415);
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.openqa.selenium.Keys;
  * and dark, for a desk and a phone, in {@code target/pictures}.
  */
 @Tag("browser")
+@Tag("soak")
 class PictureStatesTest {
 
     private static final Path PICTURES = Path.of("target", "pictures");
@@ -37,29 +38,14 @@ class PictureStatesTest {
     private Path folder = Path.of(".");
 
     private static LocalCluster cluster(Path folder) throws IOException {
-        int base = 21_000 + (int) (ProcessHandle.current().pid() % 300) * 20;
-        while (true) {
-            // What it streams is bounded, so that a join takes long enough to be seen.
-            LocalCluster cluster = new LocalCluster(
-                    folder.resolve("cluster"),
-                    base,
-                    FOUNDERS,
-                    NODES + 1,
-                    List.of(
-                            "--set",
-                            "streaming-rate=256KiB",
-                            "--set",
-                            "storage.free-disk-floor=0",
-                            "--set",
-                            "shards=1"),
-                    List.of("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-            try {
-                cluster.checkPorts();
-                return cluster;
-            } catch (IOException e) {
-                base += 20;
-            }
-        }
+        return new LocalCluster(
+                folder.resolve("cluster"),
+                NodeProcesses.basePort(),
+                FOUNDERS,
+                NODES + 1,
+                // The streaming rate is low, so that a join takes long enough to be seen.
+                NodeProcesses.flags("streaming-rate=256KiB", "resp.hold-sockets=false"),
+                List.of("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     }
 
     /** Reads and writes as long as it is to, a few hundred times a second. */

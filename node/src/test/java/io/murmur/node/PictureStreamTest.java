@@ -27,10 +27,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page's files, and the stream of events, without a browser. */
 class PictureStreamTest {
+
+    @RegisterExtension
+    static final SharedCluster ONE_NODE = new SharedCluster("a");
 
     @TempDir
     private Path folder = Path.of(".");
@@ -100,42 +104,40 @@ class PictureStreamTest {
 
     @Test
     void thePageAndItsFilesComeWithAPolicyAndOnceUnlessTheyChange() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            for (String path : List.of("/", "/static/style.css", "/static/picture.js", "/static/icon.svg")) {
-                HttpResponse<String> first = get(cluster.node("a"), path);
-                assertThat(first.statusCode()).as(path).isEqualTo(200);
-                assertThat(first.body()).isNotEmpty();
-                assertThat(first.headers().firstValue("content-security-policy").orElse(""))
-                        .startsWith("default-src 'self';")
-                        .doesNotContain("unsafe");
-                String tag = first.headers().firstValue("etag").orElseThrow();
+        TestCluster cluster = ONE_NODE.get();
+        for (String path : List.of("/", "/static/style.css", "/static/picture.js", "/static/icon.svg")) {
+            HttpResponse<String> first = get(cluster.node("a"), path);
+            assertThat(first.statusCode()).as(path).isEqualTo(200);
+            assertThat(first.body()).isNotEmpty();
+            assertThat(first.headers().firstValue("content-security-policy").orElse(""))
+                    .startsWith("default-src 'self';")
+                    .doesNotContain("unsafe");
+            String tag = first.headers().firstValue("etag").orElseThrow();
 
-                HttpResponse<String> again = get(cluster.node("a"), path, "If-None-Match", tag);
-                assertThat(again.statusCode()).as(path).isEqualTo(304);
-                assertThat(again.body()).isEmpty();
-                assertThat(get(cluster.node("a"), path, "If-None-Match", "\"other\"")
-                                .statusCode())
-                        .isEqualTo(200);
-            }
+            HttpResponse<String> again = get(cluster.node("a"), path, "If-None-Match", tag);
+            assertThat(again.statusCode()).as(path).isEqualTo(304);
+            assertThat(again.body()).isEmpty();
+            assertThat(get(cluster.node("a"), path, "If-None-Match", "\"other\"")
+                            .statusCode())
+                    .isEqualTo(200);
         }
     }
 
     /** What the policy refuses would not work; and the page is whole without any other host. */
     @Test
     void thePageHasNothingInlineAndNothingFromElsewhere() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            assertThat(get(cluster.node("a"), "/").body())
-                    .doesNotContain("style=")
-                    .doesNotContain("<style")
-                    .doesNotContainPattern("<script[^>]*>[^<]")
-                    .doesNotContainPattern(" on[a-z]+=")
-                    .doesNotContain("://");
-            assertThat(get(cluster.node("a"), "/static/picture.js").body())
-                    .doesNotContain("innerHTML")
-                    .doesNotContain("insertAdjacentHTML")
-                    .doesNotContain("document.write")
-                    .doesNotContain("eval(");
-        }
+        TestCluster cluster = ONE_NODE.get();
+        assertThat(get(cluster.node("a"), "/").body())
+                .doesNotContain("style=")
+                .doesNotContain("<style")
+                .doesNotContainPattern("<script[^>]*>[^<]")
+                .doesNotContainPattern(" on[a-z]+=")
+                .doesNotContain("://");
+        assertThat(get(cluster.node("a"), "/static/picture.js").body())
+                .doesNotContain("innerHTML")
+                .doesNotContain("insertAdjacentHTML")
+                .doesNotContain("document.write")
+                .doesNotContain("eval(");
     }
 
     @Test
@@ -172,40 +174,39 @@ class PictureStreamTest {
 
     @Test
     void whoDoesNotReadIsDroppedAndWhoReadsIsServedOn() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            Node node = cluster.node("a");
-            EventLoopGroup group = Transport.loops(1, "picture-test");
-            EventLoop loop = group.next();
-            HttpServer.Bounds defaults = HttpServer.Bounds.DEFAULT;
-            HttpServer server = new HttpServer(
-                    new Routes().add(new DashboardPages(node, loop, Duration.ofMillis(10))),
-                    new HttpAccess("", "", null),
-                    new HttpServer.Bounds(
-                            defaults.connections(),
-                            2,
-                            defaults.request(),
-                            defaults.idle(),
-                            Duration.ofSeconds(5),
-                            32 << 10));
-            server.listen(
-                    loop,
-                    bootstrap -> Server.bind(
-                            // What is not read is soon more than the kernel takes.
-                            bootstrap.childOption(ChannelOption.SO_SNDBUF, 4096), "127.0.0.1", 0, "http.port"));
-            AtomicInteger read = new AtomicInteger();
-            try (Listener deaf = new Listener(server.port());
-                    Listener reader = new Listener(server.port())) {
-                Thread.ofPlatform().daemon().start(() -> read(reader, read));
-                Await.until("who reads is served", () -> read.get() > 2);
+        TestCluster cluster = ONE_NODE.get();
+        Node node = cluster.node("a");
+        EventLoopGroup group = Transport.loops(1, "picture-test");
+        EventLoop loop = group.next();
+        HttpServer.Bounds defaults = HttpServer.Bounds.DEFAULT;
+        HttpServer server = new HttpServer(
+                new Routes().add(new DashboardPages(node, loop, Duration.ofMillis(10))),
+                new HttpAccess("", "", null),
+                new HttpServer.Bounds(
+                        defaults.connections(),
+                        2,
+                        defaults.request(),
+                        defaults.idle(),
+                        Duration.ofSeconds(5),
+                        32 << 10));
+        server.listen(
+                loop,
+                bootstrap -> Server.bind(
+                        // What is not read is soon more than the kernel takes.
+                        bootstrap.childOption(ChannelOption.SO_SNDBUF, 4096), "127.0.0.1", 0, "http.port"));
+        AtomicInteger read = new AtomicInteger();
+        try (Listener deaf = new Listener(server.port());
+                Listener reader = new Listener(server.port())) {
+            Thread.ofPlatform().daemon().start(() -> read(reader, read));
+            Await.until("who reads is served", () -> read.get() > 2);
 
-                // There may be two streams: the place of the one that is dropped is free for another.
-                Await.until("the deaf one is dropped", () -> isServed(server.port()));
-                int before = read.get();
-                Await.until("who reads is served on", () -> read.get() > before + 2);
-                assertThat(deaf.isDropped()).isTrue();
-            } finally {
-                group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
-            }
+            // There may be two streams: the place of the one that is dropped is free for another.
+            Await.until("the deaf one is dropped", () -> isServed(server.port()));
+            int before = read.get();
+            Await.until("who reads is served on", () -> read.get() > before + 2);
+            assertThat(deaf.isDropped()).isTrue();
+        } finally {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         }
     }
 

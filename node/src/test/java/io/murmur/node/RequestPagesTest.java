@@ -12,10 +12,7 @@ import io.murmur.client.CallTrace;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.model.Level;
 import io.murmur.node.cli.Main;
-import io.murmur.protocol.ClientReply;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpResponse;
@@ -26,10 +23,11 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,22 +41,16 @@ class RequestPagesTest {
             .withTimeout(Duration.ofSeconds(20));
     private static final String ALL_ARE_SLOW = "slow-request-threshold";
 
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
     @TempDir
     private Path folder = Path.of(".");
 
-    private TestCluster allSlow() throws IOException, InterruptedException {
-        TestCluster cluster = new TestCluster(folder, List.of("a", "b", "c"), Map.of(ALL_ARE_SLOW, "0ms"));
-        for (String name : List.of("a", "b", "c")) {
-            cluster.start(name);
-        }
-        cluster.awaitConnected();
-        return cluster;
-    }
-
     @Test
     void aCallerIsToldWhoWasAskedAndWhatEachAnswered() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client()) {
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
 
             CallTrace put = cache.put("key", "value", TRACED).trace().orElseThrow();
@@ -82,7 +74,7 @@ class RequestPagesTest {
 
     @Test
     void theLastSlowCallsAreOnAPageWithoutTheirValues() throws Exception {
-        try (TestCluster cluster = allSlow();
+        try (TestCluster cluster = TestCluster.started(folder, Map.of(ALL_ARE_SLOW, "0ms"), "a", "b", "c");
                 MurmurClient client = cluster.client()) {
             // Of several shards, of several coordinators.
             for (int i = 0; i < 20; i++) {
@@ -123,51 +115,67 @@ class RequestPagesTest {
     }
 
     @Test
-    void aCallThatWaitsForASilentOwnerIsOnItsWayAndThenATimeout() throws Exception {
-        try (TestCluster cluster = TestCluster.founded(folder, Map.of("timeouts.write", "2s"), "a", "b");
+    void listsARequestAsInFlightUntilItsLastReplicaAnswers() throws Exception {
+        try (TestCluster cluster = TestCluster.founded(folder, Map.of("timeouts.write", "5m"), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
             Node node = cluster.start("a");
-            Await.until("both shards' links", () -> peer.connections() >= 2);
+            peer.awaitReachedBy(node);
             try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
-                Await.until(
-                        "the peer counts as alive",
-                        () -> outcome(client, "probe").equals("timeout"));
-                client.send(Requests.put(1, "key", new byte[] {1}, Level.ALL));
+                client.send(Requests.putWithoutDeadline(1, "key"));
+
                 AtomicReference<JsonNode> seen = new AtomicReference<>();
-                Await.until("the call is on its way and its own node's copy is durable", () -> {
+                Await.until("the request is in flight and the coordinator's copy is durable", () -> {
                     seen.set(page(node, "/requests"));
                     return seen.get().at("/underway").asInt() == 1
                             && steps(seen.get().at("/oldestFirst/0")).contains("a held");
                 });
-
                 JsonNode call = seen.get().at("/oldestFirst/0");
                 assertThat(call.at("/outcome").asText()).isEqualTo("underway");
                 assertThat(call.at("/key").asText()).isEqualTo("key");
                 assertThat(steps(call)).containsExactlyInAnyOrder("a held", "b none");
 
+                peer.refuseWrites();
                 client.receive();
+                assertThat(page(node, "/requests").at("/underway").asInt()).isZero();
+            }
+        }
+    }
+
+    @Test
+    void reportsATimeoutWithTheSilentReplicaOnThePageAndInTraces() throws Exception {
+        try (TestCluster cluster = TestCluster.founded(folder, Map.of(), "a", "b");
+                SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
+            Node node = cluster.start("a", "timeouts.write", "100ms");
+            peer.awaitReachedBy(node);
+            try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
+                client.send(Requests.putWithoutDeadline(1, "key"));
+                client.receive();
+
                 JsonNode over = page(node, "/requests/slow").at("/latestFirst/0");
                 assertThat(over.at("/outcome").asText()).isEqualTo("timeout");
                 assertThat(over.at("/steps").findValuesAsText("answer")).contains("timeout");
                 assertThat(page(node, "/requests").at("/underway").asInt()).isZero();
             }
-            try (MurmurClient client = cluster.client()) {
-                // The client asks again until its time is over.
-                CallOptions brief = TRACED.withTimeout(Duration.ofSeconds(8));
-                MurmurException failure = catchThrowableOfType(
-                        MurmurException.class, () -> TestCluster.strings(client).put("key", "value", brief));
 
-                assertThat(failure.trace()).as(failure.toString()).isPresent();
-                assertThat(failure.trace().orElseThrow().steps())
-                        .extracting(CallTrace.Step::answer)
-                        .contains("timeout");
-                StringWriter err = new StringWriter();
-                assertThat(type(err, cluster, "put", "key", "value", "--level", "ALL", "--timeout", "8000", "--trace"))
-                        .isNotZero();
-                assertThat(err.toString())
-                        .containsPattern("put at ALL .*: timeout after")
-                        .containsPattern("b +write .* timeout");
+            // A client retries until its own timeout. If the machine stalls for that long, the client has no trace from
+            // the node, and the request is repeated.
+            try (MurmurClient client = cluster.client()) {
+                CallOptions brief = TRACED.withTimeout(Duration.ofMillis(600));
+                Await.until("the exception has a trace with the timeout", () -> catchThrowableOfType(
+                                MurmurException.class,
+                                () -> TestCluster.strings(client).put("key", "value", brief))
+                        .trace()
+                        .stream()
+                        .flatMap(trace -> trace.steps().stream())
+                        .anyMatch(step -> step.answer().equals("timeout")));
             }
+            Pattern traced = Pattern.compile("put at ALL .*: timeout after(?s:.*)b +write .* timeout");
+            Await.until("the command prints a trace with the timeout", () -> {
+                StringWriter err = new StringWriter();
+                assertThat(type(err, cluster, "put", "key", "value", "--level", "ALL", "--timeout", "600", "--trace"))
+                        .isNotZero();
+                return traced.matcher(err.toString()).find();
+            });
         }
     }
 
@@ -178,15 +186,6 @@ class RequestPagesTest {
                         step.at("/node").asText() + " " + step.at("/answer").asText())
                 .filter(step -> !step.contains("hint"))
                 .toList();
-    }
-
-    private static String outcome(RawConnection client, String key) {
-        try {
-            client.send(Requests.put(9, key, new byte[] {1}, Level.ALL));
-            return Requests.text(((ClientReply.One) Objects.requireNonNull(client.receive())).result());
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static int type(StringWriter err, TestCluster cluster, String... words) {
@@ -201,8 +200,8 @@ class RequestPagesTest {
 
     @Test
     void aKeysPageHasATraceOfAReadForWhoWantsIt() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client()) {
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient client = cluster.client()) {
             TestCluster.strings(client).put("key", "a value", CallOptions.at(ConsistencyLevel.ALL));
             Node node = cluster.node("b");
 
@@ -233,11 +232,10 @@ class RequestPagesTest {
     @CsvSource({"trace=2, 1 is for a trace", "trace=1&level=SOME, unknown level", "trace=1&level=ANY, ANY is for writes"
     })
     void aTraceThatCannotBeMadeIsRefused(String query, String remedy) throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            HttpResponse<String> answer = get(cluster.node("a"), "/keys/default/key?" + query);
+        TestCluster cluster = CLUSTER.get();
+        HttpResponse<String> answer = get(cluster.node("a"), "/keys/default/key?" + query);
 
-            assertThat(answer.statusCode()).isEqualTo(400);
-            assertThat(answer.body()).contains(remedy);
-        }
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(answer.body()).contains(remedy);
     }
 }

@@ -29,6 +29,13 @@ public final class Requests {
                 id, 1, inFiveSeconds(), Key.of("default", key), value, ClientRequest.TTL_OF_CACHE, level);
     }
 
+    /** Returns a write at ALL whose deadline no test reaches. */
+    static ClientRequest.Put putWithoutDeadline(long id, String key) {
+        long deadline = System.nanoTime() + Duration.ofMinutes(10).toNanos();
+        return new ClientRequest.Put(
+                id, 1, deadline, Key.of("default", key), new byte[] {1}, ClientRequest.TTL_OF_CACHE, Level.ALL);
+    }
+
     /** The value at QUORUM, empty when there is none. */
     static String get(RawConnection connection, String key) throws IOException {
         return get(connection, key, Level.QUORUM);

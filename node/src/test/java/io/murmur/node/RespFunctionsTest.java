@@ -4,21 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Functions of Redis clients in a cluster: what one node has loaded runs at all. */
 @Timeout(60)
 class RespFunctionsTest {
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private TestCluster cluster;
 
@@ -27,12 +25,7 @@ class RespFunctionsTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.started(folder, "a", "b", "c");
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        cluster.close();
+        cluster = CLUSTER.get();
     }
 
     private String ask(String node, String... words) throws IOException {

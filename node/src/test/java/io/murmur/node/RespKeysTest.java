@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Commands on keys, said to one and the other of three nodes. */
 @Timeout(180)
@@ -27,8 +25,8 @@ class RespKeysTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final Pattern SCANNED = Pattern.compile("\\[\"(\\d+)\", \\[(.*)]]");
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private TestCluster cluster;
     private final List<RespClient> clients = new ArrayList<>();
@@ -38,11 +36,7 @@ class RespKeysTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(folder, NODES, Map.of());
-        for (String name : NODES) {
-            cluster.start(name);
-        }
-        cluster.awaitConnected();
+        cluster = CLUSTER.get();
         for (String name : NODES) {
             clients.add(new RespClient(cluster.node(name).respPort()));
         }
@@ -53,7 +47,6 @@ class RespKeysTest {
         for (RespClient client : clients) {
             client.close();
         }
-        cluster.close();
     }
 
     private String say(int node, String line) throws IOException {
@@ -146,8 +139,6 @@ class RespKeysTest {
 
     @Test
     void allKeysAreSeenFromAnyNodeThoughOneIsAway() throws Exception {
-        // What the cluster was waited for with.
-        assertThat(say(2, "FLUSHALL")).isEqualTo("OK");
         Set<String> names = set("key:", 700);
         names.addAll(set("{tag}", 300));
         assertThat(say(0, "DEL key:0 {tag}0")).isEqualTo("2");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,11 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes, asked as if they were Redis Sentinels. */
 @Timeout(120)
@@ -25,8 +23,8 @@ class RespSentinelTest {
 
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private TestCluster cluster;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
@@ -36,12 +34,10 @@ class RespSentinelTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(folder, NAMES, Map.of());
+        cluster = CLUSTER.get();
         for (String name : NAMES) {
-            cluster.start(name);
             ports.put(name, cluster.node(name).respPort());
         }
-        cluster.awaitConnected();
         // Ports are told by rumour.
         Await.until(
                 "each node knows where the others answer", () -> NAMES.stream().allMatch(this::knowsAll));
@@ -53,11 +49,6 @@ class RespSentinelTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        cluster.close();
     }
 
     private RespClient client(String node) throws IOException {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client of Redis and three nodes. */
 @Timeout(120)
@@ -32,8 +32,8 @@ class RespTest {
 
     private static final Pattern OWNER = Pattern.compile("\\[\"127\\.0\\.0\\.1\", (\\d+), \"[0-9a-f]{40}\", \\[]]");
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster(Map.of("caches", "orders:read=ONE"), "a", "b", "c");
 
     private TestCluster cluster;
     private RespClient client;
@@ -43,18 +43,13 @@ class RespTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new TestCluster(folder, List.of("a", "b", "c"), Map.of("caches", "orders:read=ONE"));
-        for (String name : List.of("a", "b", "c")) {
-            cluster.start(name);
-        }
-        cluster.awaitConnected();
+        cluster = CLUSTER.get();
         client = client("a");
     }
 
     @AfterEach
     void stop() throws IOException {
         client.close();
-        cluster.close();
     }
 
     private RespClient client(String node) throws IOException {
@@ -138,6 +133,9 @@ class RespTest {
 
     @Test
     void connectionsAreListedAndKilled() throws Exception {
+        Await.until(
+                "the connections of earlier tests are closed",
+                () -> said("INFO clients").contains("connected_clients:1\r\n"));
         try (RespClient other = client("a")) {
             other.say("CLIENT SETNAME other");
             String id = other.say("CLIENT ID");
@@ -211,6 +209,7 @@ class RespTest {
     }
 
     @Test
+    @OwnCluster
     void theNodeTellsHowItIs() throws Exception {
         client.say("GET a");
         client.say("GET a b");
@@ -232,6 +231,7 @@ class RespTest {
     }
 
     @Test
+    @OwnCluster
     void fewKeysAreCountedForInfo() throws Exception {
         client.say("SET of-another-cache v");
         client.say("MURMUR CACHE orders");
@@ -248,6 +248,7 @@ class RespTest {
     }
 
     @Test
+    @OwnCluster
     void manyKeysAreEstimatedForInfo() throws Exception {
         int keys = 40_000;
         for (int from = 0; from < keys; from += 1000) {

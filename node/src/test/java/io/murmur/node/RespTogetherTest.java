@@ -10,20 +10,19 @@ import io.murmur.model.TaggedValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What clients of different nodes have of each other: channels, blocking commands, transactions and scripts. */
 @Timeout(60)
 class RespTogetherTest {
 
-    @TempDir
-    private Path folder = Path.of(".");
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
 
     private TestCluster cluster;
     private RespClient one;
@@ -34,7 +33,7 @@ class RespTogetherTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.started(folder, "a", "b", "c");
+        cluster = CLUSTER.get();
         one = client("a");
         other = client("b");
     }
@@ -47,7 +46,6 @@ class RespTogetherTest {
     void stop() throws IOException {
         one.close();
         other.close();
-        cluster.close();
     }
 
     private void awaitBlocked(String node, int clients) throws Exception {

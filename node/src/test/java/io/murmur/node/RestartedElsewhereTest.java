@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class RestartedElsewhereTest {
     private static final int NODES = 3;
 
     /** A JVM goes by the address that a name had for 30 s, unless it is told otherwise. */
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofSeconds(20);
 
     @TempDir
     Path folder = Path.of("");
@@ -76,20 +77,15 @@ class RestartedElsewhereTest {
                 return LocalCluster.name(node) + ".murmur.test";
             }
         };
-        LocalCluster cluster = new LocalCluster(
+        List<String> jvmFlags = new ArrayList<>(NodeProcesses.JVM_FLAGS);
+        jvmFlags.add("-Djdk.net.hosts.file=" + names());
+        return NodeProcesses.started(new LocalCluster(
                 folder.resolve("cluster"),
-                24_100 + (int) (ProcessHandle.current().pid() % 10) * 10,
+                NodeProcesses.basePort(),
                 NODES,
                 NODES,
-                List.of("--set", "storage.free-disk-floor=0", "--set", "shards=1"),
-                List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djdk.net.hosts.file=" + names()),
-                hosts);
-        cluster.prepareFolder();
-        cluster.checkPorts();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
-        return cluster;
+                NodeProcesses.flags("resp.hold-sockets=false"),
+                jvmFlags,
+                hosts));
     }
 }

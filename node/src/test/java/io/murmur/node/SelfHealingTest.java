@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,12 @@ class SelfHealingTest {
 
     private static final int KEYS = 30;
     private static final CallOptions AT_QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
+
+    @RegisterExtension
+    static final SharedCluster ONE_NODE = new SharedCluster("a");
+
+    @RegisterExtension
+    static final SharedCluster THREE_NODES = new SharedCluster("a", "b", "c");
 
     @TempDir
     private Path folder = Path.of(".");
@@ -204,34 +211,33 @@ class SelfHealingTest {
 
     @Test
     void aRepairMayBeOfOnePartition() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            Node b = cluster.node("b");
+        TestCluster cluster = THREE_NODES.get();
+        Node b = cluster.node("b");
 
-            assertThat(type(b, "repair", "--partition", "3")).isZero();
-            assertThat(out.toString()).contains("1 of 1 partitions compared");
-            assertThat(type(b, "repair", "--cache", "default", "--key", "a key/ü"))
-                    .as(err.toString())
-                    .isZero();
-            assertThat(out.toString().split("1 of 1 partitions compared", -1)).hasSize(3);
-            assertThat(type(b, "repair", "--cache", "default")).isZero();
-            assertThat(out.toString())
-                    .contains("those of other caches than 'default' are compared as well")
-                    .contains("16 of 16 partitions compared");
+        assertThat(type(b, "repair", "--partition", "3")).isZero();
+        assertThat(out.toString()).contains("1 of 1 partitions compared");
+        assertThat(type(b, "repair", "--cache", "default", "--key", "a key/ü"))
+                .as(err.toString())
+                .isZero();
+        assertThat(out.toString().split("1 of 1 partitions compared", -1)).hasSize(3);
+        assertThat(type(b, "repair", "--cache", "default")).isZero();
+        assertThat(out.toString())
+                .contains("those of other caches than 'default' are compared as well")
+                .contains("16 of 16 partitions compared");
 
-            assertThat(type(b, "repair", "--partition", "16")).isEqualTo(1);
-            assertThat(err.toString()).contains("there is no partition 16; they are numbered 0 to 15");
-            assertThat(type(b, "repair", "--cache", "zz")).isEqualTo(1);
-            assertThat(err.toString()).contains("there is no cache 'zz'; there are default");
-            assertThat(type(b, "repair", "--cache", "zz", "--key", "k")).isEqualTo(1);
-            assertThat(type(b, "repair", "--partition", "1", "--key", "k")).isEqualTo(2);
-            assertThat(err.toString()).contains("--key and --partition exclude each other");
-        }
+        assertThat(type(b, "repair", "--partition", "16")).isEqualTo(1);
+        assertThat(err.toString()).contains("there is no partition 16; they are numbered 0 to 15");
+        assertThat(type(b, "repair", "--cache", "zz")).isEqualTo(1);
+        assertThat(err.toString()).contains("there is no cache 'zz'; there are default");
+        assertThat(type(b, "repair", "--cache", "zz", "--key", "k")).isEqualTo(1);
+        assertThat(type(b, "repair", "--partition", "1", "--key", "k")).isEqualTo(2);
+        assertThat(err.toString()).contains("--key and --partition exclude each other");
     }
 
     @Test
     void aKeyIsShownAsEachOwnerHoldsIt() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client()) {
+        TestCluster cluster = THREE_NODES.get();
+        try (MurmurClient client = cluster.client()) {
             Node a = cluster.node("a");
             BlockingCache<byte[], byte[]> bytes =
                     client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
@@ -273,29 +279,28 @@ class SelfHealingTest {
 
     @Test
     void aPartitionIsShownWithItsOwnersAndWhatIsKnownOfItHere() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            Node a = cluster.node("a");
-            assertThat(type(a, "repair")).isZero();
+        TestCluster cluster = THREE_NODES.get();
+        Node a = cluster.node("a");
+        assertThat(type(a, "repair")).isZero();
 
-            JsonNode page = page(a, "/partitions/5");
+        JsonNode page = page(a, "/partitions/5");
 
-            assertThat(page.path("owners").findValuesAsText("zone"))
-                    .containsExactlyInAnyOrder("zone-a", "zone-b", "zone-c");
-            assertThat(page.path("owners").findValuesAsText("reachable")).containsOnly("true");
-            assertThat(page.path("sinceEpoch").asInt()).isEqualTo(1);
-            assertThat(page.path("firstSlot").asInt()).isEqualTo(5 * 1024);
-            assertThat(page.path("lastSlot").asInt()).isEqualTo(6 * 1024 - 1);
-            assertThat(page.path("moving").asBoolean(true)).isFalse();
-            assertThat(page.path("shard").asInt()).isEqualTo(1);
-            assertThat(page.path("ownedHere").asBoolean()).isTrue();
-            assertThat(page.path("damagedSlots").asInt(-1)).isZero();
-            assertThat(page.path("purgeBoundary").asText()).contains("T");
-            assertThat(page.path("purgeHorizon")).isEqualTo(page.path("purgeBoundary"));
-            assertThat(error(a, 404, "/partitions/16"))
-                    .isEqualTo("there is no partition '16'; they are numbered 0 to 15");
-            assertThat(error(a, 404, "/partitions/all")).contains("there is no partition 'all'");
-            assertThat(error(a, 404, "/partitions/")).contains("there is no partition ''");
-        }
+        assertThat(page.path("owners").findValuesAsText("zone"))
+                .containsExactlyInAnyOrder("zone-a", "zone-b", "zone-c");
+        assertThat(page.path("owners").findValuesAsText("reachable")).containsOnly("true");
+        assertThat(page.path("sinceEpoch").asInt()).isEqualTo(1);
+        assertThat(page.path("firstSlot").asInt()).isEqualTo(5 * 1024);
+        assertThat(page.path("lastSlot").asInt()).isEqualTo(6 * 1024 - 1);
+        assertThat(page.path("moving").asBoolean(true)).isFalse();
+        assertThat(page.path("shard").asInt()).isEqualTo(1);
+        assertThat(page.path("ownedHere").asBoolean()).isTrue();
+        assertThat(page.path("damagedSlots").asInt(-1)).isZero();
+        assertThat(page.path("purgeBoundary").asText()).contains("T");
+        assertThat(page.path("purgeHorizon")).isEqualTo(page.path("purgeBoundary"));
+        assertThat(error(a, 404, "/partitions/16"))
+                .isEqualTo("there is no partition '16'; they are numbered 0 to 15");
+        assertThat(error(a, 404, "/partitions/all")).contains("there is no partition 'all'");
+        assertThat(error(a, 404, "/partitions/")).contains("there is no partition ''");
     }
 
     @Test
@@ -345,36 +350,34 @@ class SelfHealingTest {
                 "{\"cache\": \"zz\"} | there is no cache 'zz'; there are default",
             })
     void aRepairThatIsWrongIsRefusedAndSaysWhatWouldBeRight(String body, String reason) throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            HttpResponse<String> answer = post(cluster.node("a"), body, "application/json");
+        TestCluster cluster = ONE_NODE.get();
+        HttpResponse<String> answer = post(cluster.node("a"), body, "application/json");
 
-            assertThat(answer.statusCode()).isEqualTo(400);
-            assertThat(json(answer).path("error").asText()).contains(reason);
-        }
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(json(answer).path("error").asText()).contains(reason);
     }
 
     @Test
     void aRepairIsAskedForInJsonAndWatchedByItsId() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a")) {
-            Node a = cluster.node("a");
-            assertThat(post(a, "{}", "text/plain").statusCode()).isEqualTo(415);
-            assertThat(get(a, "/repairs").statusCode()).isEqualTo(405);
+        TestCluster cluster = ONE_NODE.get();
+        Node a = cluster.node("a");
+        assertThat(post(a, "{}", "text/plain").statusCode()).isEqualTo(415);
+        assertThat(get(a, "/repairs").statusCode()).isEqualTo(405);
 
-            HttpResponse<String> begun = post(a, "{}", "application/json");
+        HttpResponse<String> begun = post(a, "{}", "application/json");
 
-            assertThat(begun.statusCode()).isEqualTo(202);
-            String path = "/repairs/" + json(begun).path("id").asLong();
-            Await.until("it is over", () -> page(a, path).path("over").asBoolean());
-            assertThat(page(a, path).path("completed").asInt()).isEqualTo(16);
-            assertThat(error(a, 404, "/repairs/99")).contains("no repair '99'");
-            assertThat(error(a, 404, "/repairs/last")).contains("no repair 'last'");
-        }
+        assertThat(begun.statusCode()).isEqualTo(202);
+        String path = "/repairs/" + json(begun).path("id").asLong();
+        Await.until("it is over", () -> page(a, path).path("over").asBoolean());
+        assertThat(page(a, path).path("completed").asInt()).isEqualTo(16);
+        assertThat(error(a, 404, "/repairs/99")).contains("no repair '99'");
+        assertThat(error(a, 404, "/repairs/last")).contains("no repair 'last'");
     }
 
     @Test
     void aPathThatIsWronglyEncodedIsRefusedInWords() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                RawHttp raw = new RawHttp(cluster.node("a").httpPort())) {
+        TestCluster cluster = ONE_NODE.get();
+        try (RawHttp raw = new RawHttp(cluster.node("a").httpPort())) {
             assertThat(raw.ask("/keys/default/%zz"))
                     .startsWith("HTTP/1.1 400 ")
                     .contains("the path is not encoded as one");
@@ -383,8 +386,8 @@ class SelfHealingTest {
 
     @Test
     void theLongestKeyIsShownHoweverItIsEncodedAndALongerPathIsRefusedInWords() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                MurmurClient client = cluster.client();
+        TestCluster cluster = ONE_NODE.get();
+        try (MurmurClient client = cluster.client();
                 RawHttp raw = new RawHttp(cluster.node("a").httpPort())) {
             Node a = cluster.node("a");
             byte[] longest = new byte[Limits.KEY_CEILING_BYTES];
@@ -406,8 +409,8 @@ class SelfHealingTest {
 
     @Test
     void tooLongHeadersAreSaidToBe() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a");
-                RawHttp raw = new RawHttp(cluster.node("a").httpPort())) {
+        TestCluster cluster = ONE_NODE.get();
+        try (RawHttp raw = new RawHttp(cluster.node("a").httpPort())) {
             raw.send("GET /ring HTTP/1.1\r\nx: " + "y".repeat(8190));
             assertThat(raw.answer()).startsWith("HTTP/1.1 431 ").contains("headers");
         }

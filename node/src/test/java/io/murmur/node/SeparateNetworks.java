@@ -31,6 +31,9 @@ final class SeparateNetworks implements AutoCloseable {
     private final String prefix = "mm" + ProcessHandle.current().pid() % 100_000;
     private final List<Process> processes = new ArrayList<>();
 
+    /** The clients' bridge has an address on this machine, so each JVM needs a subnet of its own. */
+    private final String clientsSubnet = "10.214." + ProcessHandle.current().pid() % 256 + ".";
+
     /** Makes the networks and starts the nodes. */
     SeparateNetworks(Path folder, int nodes, List<String> nodeFlags) throws IOException, InterruptedException {
         this.folder = folder;
@@ -154,8 +157,8 @@ final class SeparateNetworks implements AutoCloseable {
         return "10.213.7." + (node + 1);
     }
 
-    private static String clientsAddress(int node) {
-        return "10.213.8." + (node + 1);
+    private String clientsAddress(int node) {
+        return clientsSubnet + (node + 1);
     }
 
     private static void run(String command) throws IOException, InterruptedException {

@@ -1,7 +1,11 @@
 package io.murmur.node;
 
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,6 +45,32 @@ final class SilentPeer implements AutoCloseable {
             }
         } catch (IOException e) {
             // Closed, and that is the end of it.
+        }
+    }
+
+    /** Waits until every shard of the other node of the cluster is connected to this peer. */
+    void awaitReachedBy(Node node) {
+        Await.until(
+                "all shards reach " + name,
+                () -> Http.get(node, "/health/ready").statusCode() == 200);
+    }
+
+    /** Ends the silence: refuses as overloaded every write that has arrived or still arrives on the open connections. */
+    void refuseWrites() {
+        for (RawConnection connection : connections) {
+            Thread.ofPlatform().daemon().name("silent-peer").start(() -> refuseWrites(connection));
+        }
+    }
+
+    private static void refuseWrites(RawConnection connection) {
+        try {
+            for (Message message = connection.receive(); message != null; message = connection.receive()) {
+                if (message instanceof PeerRequest.Write write) {
+                    connection.send(new PeerReply.Refused(write.id(), write.epoch(), new Failure.Overloaded("test")));
+                }
+            }
+        } catch (IOException e) {
+            // The test has closed this peer.
         }
     }
 

@@ -96,15 +96,12 @@ class StalledTest {
 
     @Test
     void aStoppingNodeFinishesTheCallsOnTheirWayAndTakesNoNewOnes() throws Exception {
-        try (TestCluster cluster = TestCluster.founded(folder, Map.of("timeouts.write", "2s"), "a", "b");
+        try (TestCluster cluster = TestCluster.founded(folder, Map.of(), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
-            Node node = cluster.start("a");
-            assertThat(node.awaitReady(20, TimeUnit.SECONDS)).isTrue();
-            Await.until("both shards' links", () -> peer.connections() >= 2);
+            Node node = cluster.start("a", "timeouts.write", "5m", "timeouts.drain", "1m");
+            peer.awaitReachedBy(node);
             try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
-                Await.until("the peer counts as alive", () -> isUnanswered(client));
-
-                client.send(Requests.put(1, "key", new byte[] {1}, Level.ALL));
+                client.send(Requests.putWithoutDeadline(1, "key"));
                 Await.until("the call is on its way", () -> pending(node) == 1);
                 CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> {
                     try {
@@ -117,8 +114,10 @@ class StalledTest {
                 Await.until("stopping", () -> !node.readiness().isThere());
                 assertThat(Http.get(node, "/health/ready").statusCode()).isEqualTo(503);
                 assertThat(client.receive()).isInstanceOf(Handshake.Farewell.class);
+                assertThat(stopped).isNotDone();
+                peer.refuseWrites();
                 ClientReply.One reply = (ClientReply.One) Objects.requireNonNull(client.receive());
-                assertThat(Requests.text(reply.result())).isEqualTo("timeout");
+                assertThat(Requests.text(reply.result())).isEqualTo("overloaded");
                 assertThat(client.isClosedByOtherSide()).isTrue();
                 stopped.get(20, TimeUnit.SECONDS);
             }
@@ -130,11 +129,9 @@ class StalledTest {
         try (TestCluster cluster = TestCluster.founded(folder, Map.of("timeouts.write", "2s"), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
             Node node = cluster.start("a");
-            assertThat(node.awaitReady(20, TimeUnit.SECONDS)).isTrue();
+            peer.awaitReachedBy(node);
             try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
-                Await.until("both shards' links", () -> peer.connections() >= 2);
-                Await.until("the peer counts as alive", () -> isUnanswered(client));
-                Await.until("a hint of the probe is kept", () -> hintsHeld(node) == 1);
+                Await.until("the hints are open and empty", () -> hintsHeld(node) == 0);
 
                 client.send(Requests.put(1, "key", new byte[] {1}, Level.ONE));
                 ClientReply.One reply = (ClientReply.One) Objects.requireNonNull(client.receive());
@@ -144,7 +141,7 @@ class StalledTest {
 
             Node again = cluster.start("a");
             Await.until("the hints are read back", () -> hintsHeld(again) >= 0);
-            assertThat(hintsHeld(again)).isEqualTo(2);
+            assertThat(hintsHeld(again)).isEqualTo(1);
         }
     }
 
@@ -159,17 +156,6 @@ class StalledTest {
                         })
                         .join())
                 .sum();
-    }
-
-    /** A write that needs the silent peer ends in a timeout once its links stand, and as unavailable before. */
-    private static boolean isUnanswered(RawConnection client) {
-        try {
-            client.send(Requests.put(9, "probe", new byte[] {1}, Level.ALL));
-            ClientReply.One reply = (ClientReply.One) Objects.requireNonNull(client.receive());
-            return Requests.text(reply.result()).equals("timeout");
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static int pending(Node node) {

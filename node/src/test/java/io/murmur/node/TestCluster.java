@@ -210,6 +210,15 @@ public final class TestCluster implements AutoCloseable {
                 });
     }
 
+    /** Makes all running nodes load the certificates and users that have changed. */
+    void reloadSecurityFiles() {
+        for (Node node : running.values()) {
+            // A changed file is loaded when two checks in a row find it the same.
+            Objects.requireNonNull(node.security()).checkFilesNow().join();
+            Objects.requireNonNull(node.security()).checkFilesNow().join();
+        }
+    }
+
     /** What clients of this cluster are made with, in addition. */
     void clientsAre(UnaryOperator<MurmurClient.Builder> with) {
         asClient = with;

@@ -89,6 +89,11 @@ public final class Security implements AutoCloseable {
         watching.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Checks the files once, without waiting for the next periodic check. */
+    public CompletableFuture<Void> checkFilesNow() {
+        return CompletableFuture.runAsync(this::look, watching);
+    }
+
     private void look() {
         try {
             certificates.refresh();

@@ -14,7 +14,6 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +51,9 @@ class BackupCreateCommandTest {
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
     private final Set<String> damaged = ConcurrentHashMap.newKeySet();
 
+    /** Adds a partition of a, c and a failing node d. The backup then waits for a and c, however slow they are. */
+    private volatile boolean needsAAndC;
+
     @AfterEach
     void stop() {
         servers.values().forEach(server -> server.stop(0));
@@ -62,21 +64,18 @@ class BackupCreateCommandTest {
     }
 
     private int create(String location) throws IOException {
-        for (String name : List.of("a", "b", "c")) {
+        for (String name : needsAAndC ? List.of("a", "b", "c", "d") : List.of("a", "b", "c")) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", exchange -> answer(name, exchange));
             servers.put(name, server);
         }
         servers.values().forEach(HttpServer::start);
-        List<String> words = new ArrayList<>(List.of(location, "--token", "any", "--http", address("a")));
-        if (hanging.isEmpty()) {
-            // No node is left out for being slow.
-            words.addAll(List.of("--grace", "20000"));
-        }
+        // Unless a node hangs, none is left out for being slow.
+        String grace = hanging.isEmpty() ? "600000" : "500";
         return new CommandLine(new BackupCreateCommand())
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
-                .execute(words.toArray(String[]::new));
+                .execute(location, "--token", "any", "--http", address("a"), "--grace", grace);
     }
 
     private String address(String name) {
@@ -96,7 +95,7 @@ class BackupCreateCommandTest {
             case "caches" -> "{'caches': [{'name': 'default', 'replicas': 3}]}";
             // The ring changes while the snapshots are made.
             case "ring" ->
-                requests.contains("a snapshots") ? "{'owners': [['d', 'e', 'f']]}" : "{'owners': [['a', 'b', 'c']]}";
+                requests.contains("a snapshots") ? "{'owners': [['d', 'e', 'f']]}" : needsAAndC ? "{'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}" : "{'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" -> "{'id': '1', 'files': [" + file("1.mapdb") + ", " + file("1.facts") + "]}";
             case "1.mapdb", "1.facts" ->
                 !exchange.getRequestURI().getQuery().equals("from=0")
@@ -139,8 +138,10 @@ class BackupCreateCommandTest {
     @ValueSource(strings = {"b pause", "b renew"})
     void aNodeThatHangsDoesNotHoldUpThePauseOfTheOthers(String request) throws IOException {
         hanging.add(request);
+        needsAAndC = true;
+        failing.add("d snapshots");
 
-        assertMadeWithoutB("did not answer within 2000 ms of the others");
+        assertMadeWithoutB("did not answer within 500 ms of the others");
     }
 
     @ParameterizedTest
