@@ -9,6 +9,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.Server;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;

@@ -1,6 +1,7 @@
-package io.murmur.node;
+package io.murmur.node.control;
 
 import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Loop;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
@@ -13,6 +14,9 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.net.OpenConnection;
+import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.Server;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
@@ -97,7 +101,7 @@ public final class Control implements MembershipListener {
     }
 
     /** What the engine needs of this loop. */
-    EngineEnvironment.OfControl environment(NettyLoop controlLoop, RandomGenerator random) {
+    public EngineEnvironment.OfControl environment(Loop controlLoop, RandomGenerator random) {
         return new EngineEnvironment.OfControl(controlLoop, this::send, random, this::seeds, this::isConnected, null);
     }
 
@@ -110,7 +114,7 @@ public final class Control implements MembershipListener {
     }
 
     /** Opens the links and begins to gossip. */
-    void start(Opening opening, LongAdder dropped, Server wayBack, int httpPort, int respPort, LoadMeter meter) {
+    public void start(Opening opening, LongAdder dropped, Server wayBack, int httpPort, int respPort, LoadMeter meter) {
         Ring kept = engine.get().ring();
         if (kept != null && isMember(kept)) {
             member.countDown();
@@ -245,7 +249,7 @@ public final class Control implements MembershipListener {
     }
 
     /** Finds out whether a node that greets is the one that it says it is; see {@link Server.Judge}. */
-    void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> then) {
+    public void judge(NodeId node, IdentityClaim claim, Consumer<Handshake.@Nullable Rejected> then) {
         run(() -> then.accept(
                 switch (membership().identities().judge(node, claim)) {
                     case HOLDER ->
@@ -263,7 +267,7 @@ public final class Control implements MembershipListener {
                 }));
     }
 
-    boolean awaitMembership(long timeout, TimeUnit unit) throws InterruptedException {
+    public boolean awaitMembership(long timeout, TimeUnit unit) throws InterruptedException {
         return member.await(timeout, unit);
     }
 
@@ -371,18 +375,18 @@ public final class Control implements MembershipListener {
     }
 
     /** Tells the others that this node stops, so that none waits for it. */
-    void farewell() {
+    public void farewell() {
         loop.submit(() -> membership().farewell()).awaitUninterruptibly();
     }
 
     /** Whether others know this node, in this life. From a thread that is no loop's. */
-    boolean isKnown() {
+    public boolean isKnown() {
         return loop.submit(() -> membership().identities().isKnown())
                 .awaitUninterruptibly()
                 .getNow();
     }
 
-    void close() {
+    public void close() {
         loop.submit(() -> {
                     membership().stop();
                     if (links != null) {
