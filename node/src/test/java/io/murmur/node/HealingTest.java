@@ -88,7 +88,7 @@ class HealingTest {
 
     @Test
     void whatItMissedIsFoundWhenNoHintsAreKept() throws Exception {
-        missed(Map.of("hints", "false", "repair-interval", "10s"));
+        missed(Map.of("hints", "false", "repair-interval", "2s"));
     }
 
     @Test

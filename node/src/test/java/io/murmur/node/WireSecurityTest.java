@@ -9,6 +9,7 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
@@ -351,6 +352,7 @@ class WireSecurityTest {
                         bootstrap,
                         (dialled, host, port) -> context.newHandler(dialled.alloc(), host, port),
                         new SystemClock(),
+                        PeerMessageCodec::new,
                         new WireWriter()),
                 loops.next(),
                 1 << 20,
