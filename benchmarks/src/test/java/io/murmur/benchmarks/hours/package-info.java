@@ -1,4 +1,0 @@
-@NullMarked
-package io.murmur.benchmarks.hours;
-
-import org.jspecify.annotations.NullMarked;

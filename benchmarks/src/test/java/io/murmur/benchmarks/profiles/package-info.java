@@ -1,4 +1,0 @@
-@NullMarked
-package io.murmur.benchmarks.profiles;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.murmur.benchmarks.report;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.murmur.benchmarks.scale;
-
-import org.jspecify.annotations.NullMarked;
