@@ -11,32 +11,11 @@
   </parent>
 
   <artifactId>murmur-benchmarks</artifactId>
-  <description>JMH, cluster load and side-by-side runs</description>
+  <description>Benchmarks: cost, peers, failover, memory, hit ratio and JMH</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-
-    <!-- What Spring Integration is made for. -->
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
-    <reactor.version>3.9.0</reactor.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- Named in different versions by Lettuce, Redisson, Spring and what nodes read their settings with. -->
-      <dependency>
-        <groupId>io.projectreactor</groupId>
-        <artifactId>reactor-core</artifactId>
-        <version>${reactor.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.yaml</groupId>
-        <artifactId>snakeyaml</artifactId>
-        <version>${snakeyaml.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -53,10 +32,6 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-simulation</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
       <artifactId>murmur-storage</artifactId>
     </dependency>
     <dependency>
@@ -64,16 +39,24 @@
       <artifactId>murmur-kernel</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-transport</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -82,19 +65,6 @@
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.redisson</groupId>
-      <artifactId>redisson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.data</groupId>
-      <artifactId>spring-data-redis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-redis</artifactId>
-      <version>${spring-integration.version}</version>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
@@ -129,7 +99,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the launcher puts on the class path: target/lib, and for tools that live with the tests, target/test.classpath. -->
+        <!-- What the launcher puts on the class path: target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -1,83 +1,69 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.common;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The node processes of a benchmark, as asked for on the command line. */
+/** Command-line options that configure and start the node processes of a benchmark. */
 public final class ClusterOptions {
 
     @Option(names = "--nodes", defaultValue = "3", description = "processes to start (default: ${DEFAULT-VALUE})")
-    int nodes;
+    private int nodes;
 
     @Option(names = "--shards", defaultValue = "1", description = "event loops of each (default: ${DEFAULT-VALUE})")
-    int shards;
+    private int shards;
 
     @Option(
             names = "--durability",
             paramLabel = "fsync|interval",
             defaultValue = "fsync",
             description = "when a node acknowledges (default: ${DEFAULT-VALUE})")
-    String durability = "fsync";
+    private String durability = "fsync";
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             description = "a setting for every node; repeatable; './murmur config' lists all")
-    List<String> settings = List.of();
+    private List<String> settings = List.of();
 
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
             defaultValue = ".murmur/bench",
             description = "where the nodes keep their data; emptied first (default: ${DEFAULT-VALUE})")
-    Path data = Path.of(".murmur", "bench");
+    private Path data = Path.of(".murmur", "bench");
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             defaultValue = "7201",
             description = "the first node's port; HTTP is 1000 higher (default: ${DEFAULT-VALUE})")
-    int basePort;
+    private int basePort;
 
-    @Option(
-            names = "--profile",
-            paramLabel = "FOLDER",
-            description =
-                    "record each process with Java Flight Recorder into this folder, and print the hottest methods")
-    @Nullable
-    Path profile;
-
-    /** Starts the processes and waits until they are ready. They end with this process, however it ends. */
+    /** Starts the nodes and waits until they are ready. They stop when this process exits. */
     public LocalCluster start() throws IOException, InterruptedException {
-        return start(node -> "127.0.0.1");
+        return start(node -> "127.0.0.1", data, basePort);
     }
 
-    /** The same on hosts of their own. */
-    public LocalCluster start(LocalCluster.Hosts hosts) throws IOException, InterruptedException {
-        return start(hosts, data, basePort);
-    }
-
-    /** Starts a second cluster like the first; see {@link #startBuild}. */
-    LocalCluster startAnother(String folder, int portOffset) throws IOException, InterruptedException {
-        return start(node -> "127.0.0.1", data.resolve(folder), basePort + portOffset);
+    /** Adds node settings that {@code --set} can override. */
+    public void addDefaults(String... defaults) {
+        settings = Stream.concat(Stream.of(defaults), settings.stream()).toList();
     }
 
     /**
-     * Starts as many nodes of another build, by its launcher.
+     * Starts the same number of nodes with the launcher of another checkout.
      *
-     * @param folder for their data, within that of the others
-     * @param portOffset so much higher their ports are
+     * @param folder the name of their data folder, inside {@link #data()}
+     * @param portOffset the distance of their ports from {@code --base-port}
      */
-    LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
+    public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
         LocalCluster.Hosts launched = new LocalCluster.Hosts() {
             @Override
             public String address(int node) {
@@ -102,7 +88,7 @@ public final class ClusterOptions {
         List<String> flags = new ArrayList<>(
                 List.of("--set", "shards=" + shards, "--set", "caches=default:durability=" + durability));
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
-        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, jvmFlags(), hosts);
+        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, List.of(), hosts);
         cluster.checkPorts();
         cluster.prepareFolder();
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
@@ -113,7 +99,7 @@ public final class ClusterOptions {
         return cluster;
     }
 
-    /** What was asked for. */
+    /** Describes the cluster for a result page. */
     public String words() {
         return String.format(
                 Locale.ROOT,
@@ -124,23 +110,9 @@ public final class ClusterOptions {
                 settings.isEmpty() ? "" : ", " + String.join(", ", settings));
     }
 
-    /** Where the nodes keep their data, and whoever has started them may keep more until the next start. */
+    /** Returns the data folder, which {@link #start()} empties. Other servers may use subfolders of it. */
     public Path data() {
         return data;
-    }
-
-    /** Whether the nodes record themselves from their start on. */
-    public boolean isProfiled() {
-        return profile != null;
-    }
-
-    private List<String> jvmFlags() throws IOException {
-        if (profile == null) {
-            return List.of();
-        }
-        Files.createDirectories(profile);
-        return List.of("-XX:StartFlightRecording=settings=profile,dumponexit=true,filename="
-                + profile.toAbsolutePath().resolve("%n.jfr"));
     }
 
     public static MurmurClient connect(List<String> seeds) {

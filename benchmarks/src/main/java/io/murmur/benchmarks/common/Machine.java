@@ -1,4 +1,4 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.common;
 
 import java.io.IOException;
 import java.nio.file.Files;

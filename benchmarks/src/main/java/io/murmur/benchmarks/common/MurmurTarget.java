@@ -1,4 +1,4 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.common;
 
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.client.Cache;

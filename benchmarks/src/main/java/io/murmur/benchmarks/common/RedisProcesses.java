@@ -1,4 +1,4 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.common;
 
 import java.io.File;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class RedisProcesses implements AutoCloseable {
     }
 
     /** One alone, of a program on the path that takes the options of Redis, as {@code valkey-server}. */
-    static RedisProcesses one(String program, Path folder, int port, Appending appending)
+    public static RedisProcesses one(String program, Path folder, int port, Appending appending)
             throws IOException, InterruptedException {
         RedisProcesses redis = new RedisProcesses(program, folder, port);
         try {

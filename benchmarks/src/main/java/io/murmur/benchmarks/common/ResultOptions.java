@@ -1,4 +1,4 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.common;
 
 import java.nio.file.Path;
 import picocli.CommandLine.Option;

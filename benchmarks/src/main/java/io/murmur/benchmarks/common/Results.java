@@ -1,4 +1,4 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.common;
 
 import io.murmur.benchmarks.driver.JsonLine;
 import java.io.IOException;
@@ -27,7 +27,8 @@ public final class Results {
         markdown.add("");
         line("    ./murmur bench " + command);
         markdown.add("");
-        line(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "; " + Machine.here() + "; " + versions + ".");
+        line(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "; " + Revision.here() + "; " + Machine.here() + "; "
+                + versions + ".");
     }
 
     /** A line of text; one that is empty ends a paragraph. */

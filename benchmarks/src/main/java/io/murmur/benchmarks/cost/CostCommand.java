@@ -1,8 +1,12 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.cost;
 
-import io.murmur.benchmarks.RedisLoads.Server;
-import io.murmur.benchmarks.RedisLoads.Turn;
-import io.murmur.benchmarks.RedisProcesses.Appending;
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.RedisProcesses.Appending;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Results;
+import io.murmur.benchmarks.cost.RedisLoads.Server;
+import io.murmur.benchmarks.cost.RedisLoads.Turn;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,25 +25,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that measures the processor time of a Redis client's call, beside Valkey and a former build: {@code ./murmur bench cost}. */
+/** Measures the CPU time per Redis command of Murmur, of Valkey, and optionally of another build of Murmur. */
 @Command(
         name = "cost",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "What a SET and a GET of redis-benchmark cost three nodes together at the default level: alone, 16 in a pipeline, in a bulk load"
-                    + " over one connection, and in the first 10 s after a start. In turns with one Valkey that syncs each write, one that"
-                    + " keeps nothing on disk, a bare quorum that sends and syncs but neither parses nor stores, and perhaps another build of"
-                    + " Murmur. Each figure is the median of its turns.",
+            "Measure the CPU time of SET and GET, compared with Valkey and with another build.",
+            "Runs redis-benchmark against three nodes: single commands, pipelines of 16, a bulk load, and the first"
+                    + " 10 s after a start. Alternates with one Valkey that fsyncs each write and one that keeps"
+                    + " nothing on disk. Each figure is the median of its turns.",
             "Needs valkey-server, redis-cli and redis-benchmark on the path."
         },
-        footer = {
-            "",
-            "Examples:",
-            "  ./murmur bench cost",
-            "  ./murmur bench cost --former ../murmur-before --clients 16,512 --name cost-connections"
-        })
-final class CostCommand implements Callable<Integer> {
+        footer = {"", "Example: ./murmur bench cost --former ../murmur-before"})
+public final class CostCommand implements Callable<Integer> {
     private static final String OWN = "Murmur";
     private static final String FORMER = "former build";
     private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
@@ -99,12 +97,6 @@ final class CostCommand implements Callable<Integer> {
     @Option(names = "--former", paramLabel = "FOLDER", description = "of another build of Murmur, to be measured too")
     private @Nullable Path former;
 
-    @Option(
-            names = "--name",
-            defaultValue = "cost",
-            description = "of the files of results (default: ${DEFAULT-VALUE})")
-    private String name = "cost";
-
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -130,8 +122,7 @@ final class CostCommand implements Callable<Integer> {
         try (LocalCluster nodes = cluster.start();
                 LocalCluster before = startFormer();
                 RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
-                RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO);
-                BareCluster bare = new BareCluster(cluster.data().resolve("bare"), valueBytes)) {
+                RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO)) {
             RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
             List<Server> servers = new ArrayList<>(List.of(Server.of(OWN, nodes)));
             if (before != null) {
@@ -145,12 +136,10 @@ final class CostCommand implements Callable<Integer> {
                 loads.fill(peer);
                 servers.add(peer);
             }
-            warmUp(bare.server(), loads);
-            measureCalls(
-                    Stream.concat(servers.stream(), Stream.of(bare.server())).toList(), page);
+            measureCalls(servers, page);
             measureBulk(servers, page);
         }
-        page.write(results.folder(), name);
+        page.write(results.folder(), "cost");
         return 0;
     }
 

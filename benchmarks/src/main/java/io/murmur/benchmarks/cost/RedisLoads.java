@@ -1,6 +1,7 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.cost;
 
 import com.google.common.math.Quantiles;
+import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.node.demo.LocalCluster;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -31,18 +32,18 @@ final class RedisLoads {
     private final Map<List<Object>, Double> rates = new HashMap<>();
     private int bulkLoads;
 
-    /** A port, the benchmark's options for it, and the processes that share the work. */
-    record Server(String name, int port, List<String> options, List<ProcessHandle> processes) {
+    /** A port to send commands to, and the processes whose CPU time is counted. */
+    record Server(String name, int port, List<ProcessHandle> processes) {
         /** Returns the nodes, of which the first is called. */
-        static Server of(String name, LocalCluster nodes, String... options) {
+        static Server of(String name, LocalCluster nodes) {
             List<ProcessHandle> processes = IntStream.range(0, nodes.size())
                     .mapToObj(node -> nodes.process(node).toHandle())
                     .toList();
-            return new Server(name, nodes.respPort(0), List.of(options), processes);
+            return new Server(name, nodes.respPort(0), processes);
         }
 
-        static Server of(String name, RedisProcesses redis, String... options) {
-            return new Server(name, redis.port(), List.of(options), redis.handles());
+        static Server of(String name, RedisProcesses redis) {
+            return new Server(name, redis.port(), redis.handles());
         }
 
         private long cpuNanos() {
@@ -58,15 +59,14 @@ final class RedisLoads {
     /**
      * Outcome of a load.
      *
-     * @param p50Millis 0 where it is not known, as is the p99
+     * @param p99Millis 0 if it was not measured
      * @param cpuMicros of all of a server's processes, for one call
      */
-    record Turn(double callsPerSecond, double p50Millis, double p99Millis, double cpuMicros) {
+    record Turn(double callsPerSecond, double p99Millis, double cpuMicros) {
         /** Returns the median of each figure by itself: a flush that falls into one turn spoils its p99 more than its cost. */
         static Turn median(List<Turn> turns) {
             return new Turn(
                     median(turns, Turn::callsPerSecond),
-                    median(turns, Turn::p50Millis),
                     median(turns, Turn::p99Millis),
                     median(turns, Turn::cpuMicros));
         }
@@ -83,15 +83,19 @@ final class RedisLoads {
     }
 
     /** Has the benchmark make so many calls of one of its commands, so many in a pipeline. */
-    Turn calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
+    private Turn calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of("redis-benchmark", "--csv", "-t", command));
         Map.of("-p", server.port, "-c", clients, "-d", valueBytes, "-r", keys, "-n", count, "-P", pipelined)
                 .forEach((option, number) -> line.addAll(List.of(option, String.valueOf(number))));
-        line.addAll(server.options);
         long before = server.cpuNanos();
         String output = run(new ProcessBuilder(line));
-        RedisPeer.Rate rate = RedisPeer.parse(output, (server.cpuNanos() - before) / 1000.0 / count);
-        return new Turn(rate.operationsPerSecond(), rate.p50Millis(), rate.p99Millis(), rate.cpuMicrosPerOperation());
+        double cpuMicros = (server.cpuNanos() - before) / 1000.0 / count;
+        // The columns are test, rps, avg, min, p50, p95, p99 and max, with latencies in milliseconds.
+        String[] columns = output.strip().lines().toList().getLast().split("\",\"", -1);
+        if (columns.length != 8) {
+            throw new IOException("expected 8 columns from redis-benchmark, but got: " + output.strip());
+        }
+        return new Turn(Double.parseDouble(columns[1]), Double.parseDouble(columns[6]), cpuMicros);
     }
 
     /** The same for about so long. The benchmark only counts, so it may take several runs; latencies are those of the longest. */
@@ -102,7 +106,7 @@ final class RedisLoads {
         double micros = 0;
         long calls = 0;
         long most = 0;
-        Turn longest = new Turn(0, 0, 0, 0);
+        Turn longest = new Turn(0, 0, 0);
         while (seconds < 0.9 * wanted) {
             long count = (long) Math.max(TRIAL_CALLS, rates.getOrDefault(load, 0.0) * (wanted - seconds));
             // Whole pipelines on all connections: the benchmark sends them even where it counts fewer.
@@ -117,7 +121,7 @@ final class RedisLoads {
                 longest = run;
             }
         }
-        return new Turn(calls / seconds, longest.p50Millis, longest.p99Millis, micros / calls);
+        return new Turn(calls / seconds, longest.p99Millis, micros / calls);
     }
 
     /** Writes each key that the benchmark reads. */
@@ -145,7 +149,7 @@ final class RedisLoads {
             run(new ProcessBuilder("redis-cli", "-p", String.valueOf(server.port), "--pipe")
                     .redirectInput(commands.toFile()));
             double seconds = (System.nanoTime() - start) / 1e9;
-            return new Turn(count / seconds, 0, 0, (server.cpuNanos() - before) / 1000.0 / count);
+            return new Turn(count / seconds, 0, (server.cpuNanos() - before) / 1000.0 / count);
         } finally {
             Files.delete(commands);
         }

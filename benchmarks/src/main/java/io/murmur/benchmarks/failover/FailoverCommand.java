@@ -1,9 +1,11 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
-import io.murmur.benchmarks.ResultOptions;
-import io.murmur.benchmarks.Results;
-import io.murmur.benchmarks.callers.Probe.Gap;
-import io.murmur.benchmarks.callers.Worker.Findings;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Results;
+import io.murmur.benchmarks.failover.Probe.Gap;
+import io.murmur.benchmarks.failover.Worker.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -12,31 +14,32 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that shows what callers notice when nodes are lost: {@code ./murmur bench callers}. */
+/** Measures the errors and delays that clients see while nodes are lost. */
 @Command(
-        name = "callers",
+        name = "failover",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Start three nodes, each with a name and an address of its own, and call them by Murmur's Java client, Lettuce and Jedis, all with their"
-                    + " default settings, while a node is killed, another freezes, a third is cut off without a word, and all are restarted"
-                    + " at new addresses. Count the calls that fail, and check all answers and all that was acknowledged.",
-            "Needs Linux and root, since each node gets a network of its own. Exit code 0: no call failed, nothing was lost, and no key"
-                    + " took no write for longer than 250 ms."
+            "Measure the errors and delays that clients see when a node is lost.",
+            "The Java client, Lettuce and Jedis use their default settings while nodes are killed, paused, cut off and"
+                    + " restarted at new addresses. Every reply and every acknowledged write is checked.",
+            "Needs Linux and root, for network namespaces. Exits with 0 if no request failed, nothing was lost, and no"
+                    + " key went without a write for more than 250 ms."
         },
-        footer = {"", "Examples:", "  ./murmur bench callers --quick", "  ./murmur bench callers --calls 10000000"})
-public final class CallersCommand implements Callable<Integer> {
+        footer = {"", "Example: ./murmur bench failover --quick --faults kill"})
+public final class FailoverCommand implements Callable<Integer> {
 
     private static final long MAX_MILLIS_WITHOUT_WRITE = 250;
 
@@ -78,7 +81,7 @@ public final class CallersCommand implements Callable<Integer> {
     private int keys;
 
     @Mixin
-    private FaultOptions faults = FaultOptions.all();
+    private FaultOptions faults = new FaultOptions();
 
     @Mixin
     private ResultOptions results = new ResultOptions();
@@ -88,7 +91,7 @@ public final class CallersCommand implements Callable<Integer> {
             String name,
             Caller caller,
             Map<String, Tally> tallies,
-            Findings findings,
+            Multiset<Finding> findings,
             List<Worker> workers,
             List<Thread> threads) {
 
@@ -149,7 +152,7 @@ public final class CallersCommand implements Callable<Integer> {
 
     private Load load(String name, Caller caller, FaultyNodes nodes) {
         Load load =
-                new Load(name, caller, new ConcurrentHashMap<>(), new Findings(), new ArrayList<>(), new ArrayList<>());
+                new Load(name, caller, new ConcurrentHashMap<>(), ConcurrentHashMultiset.create(), new ArrayList<>(), new ArrayList<>());
         for (int number = 0; number < threads; number++) {
             Worker worker = new Worker(
                     name + "-" + number,
@@ -174,28 +177,18 @@ public final class CallersCommand implements Callable<Integer> {
         }
     }
 
-    private void readBack(FaultyNodes nodes, List<Load> loads) throws InterruptedException {
+    private void readBack(FaultyNodes nodes, List<Load> loads) {
         PrintWriter out = spec.commandLine().getOut();
         out.println("all that was written is read back");
         out.flush();
-        AtomicInteger next = new AtomicInteger();
-        List<Worker> workers =
-                loads.stream().flatMap(load -> load.workers().stream()).toList();
-        // Their names may still be looked up as they were.
-        try (Caller reader = new MurmurCaller(nodes.addresses())) {
-            List<Thread> readers = IntStream.range(0, threads)
-                    .mapToObj(number -> new Thread(
-                            () -> {
-                                for (int i = next.getAndIncrement(); i < workers.size(); i = next.getAndIncrement()) {
-                                    workers.get(i).readBack(reader);
-                                }
-                            },
-                            "reader-" + number))
-                    .toList();
-            readers.forEach(Thread::start);
-            for (Thread each : readers) {
-                each.join();
-            }
+        // Connects by address, because the JVM may still have the old addresses of the names in its DNS cache.
+        try (Caller reader = new MurmurCaller(nodes.addresses());
+                ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+            loads.stream()
+                    .flatMap(load -> load.workers().stream())
+                    .map(worker -> CompletableFuture.runAsync(() -> worker.readBack(reader), pool))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
     }
 
@@ -243,21 +236,21 @@ public final class CallersCommand implements Callable<Integer> {
                 "told of its own write",
                 "took what was taken");
         for (Load load : loads) {
-            Findings findings = load.findings();
+            Multiset<Finding> findings = load.findings();
             page.row(
                     load.name(),
-                    findings.readBack,
-                    findings.lost,
-                    findings.undercounted,
-                    findings.countedTwice,
-                    findings.metItself,
-                    findings.tookTaken);
+                    findings.count(Finding.READ_BACK),
+                    findings.count(Finding.LOST),
+                    findings.count(Finding.UNDERCOUNTED),
+                    findings.count(Finding.COUNTED_TWICE),
+                    findings.count(Finding.MET_ITSELF),
+                    findings.count(Finding.TOOK_TAKEN));
             held &= load.failed() == 0
-                    && findings.lost.get() == 0
-                    && findings.undercounted.get() == 0
-                    && findings.tookTaken.get() == 0;
+                    && findings.count(Finding.LOST) == 0
+                    && findings.count(Finding.UNDERCOUNTED) == 0
+                    && findings.count(Finding.TOOK_TAKEN) == 0;
             // Clients of Redis send a command again when its connection broke before the answer.
-            held &= !load.name().equals(MURMUR) || findings.countedTwice.get() + findings.metItself.get() == 0;
+            held &= !load.name().equals(MURMUR) || findings.count(Finding.COUNTED_TWICE) + findings.count(Finding.MET_ITSELF) == 0;
         }
         page.line("");
         for (Load load : loads) {
@@ -268,13 +261,13 @@ public final class CallersCommand implements Callable<Integer> {
                                 (kind, times) -> page.line(text("- %s, %s: %,d x %s", load.name(), each, times, kind)));
             }
         }
-        page.write(results.folder(), "callers" + (faults.isQuick() ? "-quick" : ""));
+        page.write(results.folder(), "failover");
         return held;
     }
 
     private static Map<String, Object> facts(String act, Load load, Tally tally, Gap gap) {
         Map<String, Object> facts = new LinkedHashMap<>();
-        facts.put("benchmark", "callers");
+        facts.put("benchmark", "failover");
         facts.put("while", act);
         facts.put("caller", load.name());
         facts.put("calls", tally.calls());

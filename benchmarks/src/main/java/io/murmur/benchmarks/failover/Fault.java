@@ -1,15 +1,12 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
-import io.murmur.benchmarks.hours.Standstill;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Fault that happens to nodes while they are called. Each looks whether it has really happened, and throws when it has not. */
 enum Fault {
@@ -26,12 +23,13 @@ enum Fault {
     FREEZE("freeze", "a node stands still (SIGSTOP) for 15 s") {
         @Override
         void happen(LocalCluster cluster, Networks networks, int victim) throws IOException, InterruptedException {
-            AtomicBoolean isStill = new AtomicBoolean();
-            Standstill.of(List.of(cluster.process(victim)), () -> {
+            signal("-STOP", cluster.process(victim));
+            try {
                 TimeUnit.SECONDS.sleep(15);
-                isStill.set(cluster.text(victim, "/health/live") == null);
-            });
-            check(isStill.get(), "the node has answered while it stood still");
+                check(cluster.text(victim, "/health/live") == null, "the node answered while it was paused");
+            } finally {
+                signal("-CONT", cluster.process(victim));
+            }
             cluster.awaitReady(victim);
         }
     },
@@ -72,12 +70,20 @@ enum Fault {
     private static final int KILLED = 128 + 9;
     private static final int TERMINATED = 128 + 15;
 
-    final String title;
-    final String what;
+    private final String title;
+    private final String what;
 
     Fault(String title, String what) {
         this.title = title;
         this.what = what;
+    }
+
+    String title() {
+        return title;
+    }
+
+    String description() {
+        return what;
     }
 
     /** Lets it happen, to one node or to all, and returns when all nodes are ready again. */
@@ -87,6 +93,11 @@ enum Fault {
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    private static void signal(String signal, Process process) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("kill", signal, String.valueOf(process.pid())).start();
+        check(kill.waitFor() == 0, "kill " + signal + " failed");
     }
 
     private static void check(boolean happened, String otherwise) throws IOException {

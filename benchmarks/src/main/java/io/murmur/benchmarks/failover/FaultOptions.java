@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Options of the nodes that are called, and of what happens to them meanwhile. */
-public final class FaultOptions {
+final class FaultOptions {
 
     @Option(
             names = "--minutes",
@@ -26,7 +26,7 @@ public final class FaultOptions {
             paramLabel = "NAME",
             split = ",",
             description = "of kill, freeze, cut and move (default: ${DEFAULT-VALUE})")
-    private List<Fault> faults;
+    private List<Fault> faults = List.of(Fault.values());
 
     @Option(
             names = "--rest",
@@ -48,30 +48,16 @@ public final class FaultOptions {
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
-            defaultValue = ".murmur/callers",
+            defaultValue = ".murmur/failover",
             description = "where the nodes keep their data; emptied first (default: ${DEFAULT-VALUE})")
-    private Path data = Path.of(".murmur", "callers");
-
-    private FaultOptions(List<Fault> faults) {
-        this.faults = faults;
-    }
-
-    /** Returns options by which all faults happen if nobody chooses. */
-    static FaultOptions all() {
-        return new FaultOptions(List.of(Fault.values()));
-    }
-
-    /** Returns options by which nodes are killed, frozen and cut off if nobody chooses, and keep their addresses. */
-    public static FaultOptions withoutMoves() {
-        return new FaultOptions(List.of(Fault.KILL, Fault.FREEZE, Fault.CUT));
-    }
+    private Path data = Path.of(".murmur", "failover");
 
     /**
      * Starts the nodes.
      *
      * @param out where it is told what happens to them
      */
-    public FaultyNodes start(PrintWriter out) throws IOException, InterruptedException {
+    FaultyNodes start(PrintWriter out) throws IOException, InterruptedException {
         if (restSeconds < 0 || warmUpSeconds < 0) {
             throw new IOException("--rest and --warmup must not be negative");
         }
@@ -101,15 +87,15 @@ public final class FaultOptions {
     }
 
     /** Returns whether each fault happens once. */
-    public boolean isQuick() {
+    boolean isQuick() {
         return quick;
     }
 
     /** Returns what there is to tell of: the time before the first fault, and the faults. */
-    public List<String> acts() {
+    List<String> acts() {
         return Stream.concat(
                         Stream.of(FaultyNodes.WARM_UP, FaultyNodes.REST),
-                        faults.stream().map(fault -> fault.title))
+                        faults.stream().map(Fault::title))
                 .toList();
     }
 }

@@ -1,6 +1,6 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
-import io.murmur.benchmarks.callers.Probe.Act;
+import io.murmur.benchmarks.failover.Probe.Act;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Three nodes, each with a name and a network of its own, to which one fault after the other happens. */
-public final class FaultyNodes implements AutoCloseable {
+final class FaultyNodes implements AutoCloseable {
 
     /** Is not judged: nodes and callers compile what they run, on the processors that they share. */
-    public static final String WARM_UP = "warm-up";
+    static final String WARM_UP = "warm-up";
 
     static final String REST = "nothing";
 
@@ -54,7 +54,7 @@ public final class FaultyNodes implements AutoCloseable {
     }
 
     /** Returns the names of the nodes with the ports for Redis clients. */
-    public List<String> redisNames() {
+    List<String> redisNames() {
         return names(cluster::respPort);
     }
 
@@ -74,7 +74,7 @@ public final class FaultyNodes implements AutoCloseable {
     }
 
     /** Returns what happens to the nodes now: one of {@link FaultOptions#acts()}. */
-    public String actTitle() {
+    String actTitle() {
         return act.title();
     }
 
@@ -84,7 +84,7 @@ public final class FaultyNodes implements AutoCloseable {
      * @param calls counts those that were made
      * @param progress says after each fault how it goes
      */
-    public void play(LongSupplier calls, long enough, Supplier<String> progress)
+    void play(LongSupplier calls, long enough, Supplier<String> progress)
             throws IOException, InterruptedException {
         options.warmUp();
         act = Act.now(REST);
@@ -98,8 +98,8 @@ public final class FaultyNodes implements AutoCloseable {
                     return;
                 }
                 // What a fault does to callers may come later than its end: all is its own until the next.
-                act = Act.now(fault.title);
-                say(fault.what);
+                act = Act.now(fault.title());
+                say(fault.description());
                 // Each fault comes to another node each time, however many faults there are.
                 fault.happen(cluster, networks, (turn + turn / faults.size()) % NODES);
                 turn++;

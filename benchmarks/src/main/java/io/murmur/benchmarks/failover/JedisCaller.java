@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import java.util.List;
 import java.util.stream.Collectors;

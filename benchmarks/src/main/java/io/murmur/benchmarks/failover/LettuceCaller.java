@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SetArgs;

@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.Codec;

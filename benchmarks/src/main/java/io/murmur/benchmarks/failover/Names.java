@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Each host is a {@code cat} in a namespace of its own, which ends when its standard input does. A node's death leaves its host there,
  * which refuses connections then, as a machine does whose process has died.
  */
-public final class Networks implements LocalCluster.Hosts, AutoCloseable {
+final class Networks implements LocalCluster.Hosts, AutoCloseable {
 
     /** Of the range for benchmarks of networks (RFC 2544), which no other network has. */
     private static final String NETWORK = "198.18.71.";
@@ -37,7 +37,7 @@ public final class Networks implements LocalCluster.Hosts, AutoCloseable {
     private final Path names = Files.createTempFile("murmur-hosts-", "");
 
     /** @param nodes how many hosts there are */
-    public Networks(int nodes) throws IOException, InterruptedException {
+    Networks(int nodes) throws IOException, InterruptedException {
         if (!"root".equals(System.getProperty("user.name"))) {
             throw new IOException(
                     "each node gets a network of its own, which only root can make: run this as root, on Linux");
@@ -106,27 +106,12 @@ public final class Networks implements LocalCluster.Hosts, AutoCloseable {
         return all;
     }
 
-    /** Returns the same hosts, known by their addresses. */
-    public LocalCluster.Hosts withoutNames() {
-        return new LocalCluster.Hosts() {
-            @Override
-            public String address(int node) {
-                return Networks.this.address(node);
-            }
-
-            @Override
-            public List<String> run(int node, List<String> command) {
-                return Networks.this.run(node, command);
-            }
-        };
-    }
-
     /** Drops all that a host sends and is sent, without a word to anybody. */
-    public void cut(int node) throws IOException, InterruptedException {
+    void cut(int node) throws IOException, InterruptedException {
         run("bridge", "link", "set", "dev", port(node), "state", String.valueOf(DISABLED));
     }
 
-    public void mend(int node) throws IOException, InterruptedException {
+    void mend(int node) throws IOException, InterruptedException {
         run("bridge", "link", "set", "dev", port(node), "state", String.valueOf(FORWARDING));
     }
 

@@ -1,11 +1,11 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Outcomes of one caller's calls during one act. Safe from any thread. */
-public final class Tally {
+final class Tally {
 
     private static final int LONGEST_TEXT = 110;
 
@@ -13,12 +13,12 @@ public final class Tally {
     private long longestNanos;
     private final Map<String, Long> failures = new TreeMap<>();
 
-    public synchronized void answered(long nanos) {
+    synchronized void answered(long nanos) {
         calls++;
         longestNanos = Math.max(longestNanos, nanos);
     }
 
-    public synchronized void failed(long nanos, String operation, Throwable failure) {
+    synchronized void failed(long nanos, String operation, Throwable failure) {
         answered(nanos);
         failures.merge(operation + ": " + kind(failure), 1L, Long::sum);
     }
@@ -37,19 +37,19 @@ public final class Tally {
         return general.length() > LONGEST_TEXT ? general.substring(0, LONGEST_TEXT) + "..." : general;
     }
 
-    public synchronized long calls() {
+    synchronized long calls() {
         return calls;
     }
 
-    public synchronized long longestNanos() {
+    synchronized long longestNanos() {
         return longestNanos;
     }
 
-    public synchronized long failed() {
+    synchronized long failed() {
         return failures.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    public synchronized Map<String, Long> failures() {
+    synchronized Map<String, Long> failures() {
         return new TreeMap<>(failures);
     }
 }

@@ -1,11 +1,11 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
+import com.google.common.collect.Multiset;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,29 +41,23 @@ final class Worker implements Runnable {
     private final long[] perhapsCounted = new long[COUNTERS];
     private final Set<Integer> unknownLocks = new HashSet<>();
     private int locks;
-    private final Findings findings;
+    private final Multiset<Finding> findings;
     private volatile boolean stopped;
 
-    /** What callers were told or found that is not true, over all workers of one caller. */
-    static final class Findings {
-
-        /** Reads, and keys at the end, that held less than was acknowledged. */
-        final AtomicLong lost = new AtomicLong();
-
-        /** Counters' sums below what was acknowledged. */
-        final AtomicLong undercounted = new AtomicLong();
-
-        /** How much more counters held than was acknowledged or unknown. */
-        final AtomicLong countedTwice = new AtomicLong();
-
-        /** Conditional writes that met their own effect, and so were told that they had none. */
-        final AtomicLong metItself = new AtomicLong();
-
-        /** Conditional writes that had effect though there was a value. */
-        final AtomicLong tookTaken = new AtomicLong();
-
-        /** Keys and counters that were read at the end. */
-        final AtomicLong readBack = new AtomicLong();
+    /** What the checks count. All but {@link #READ_BACK} are anomalies. */
+    enum Finding {
+        /** A key that was read at the end of the run. */
+        READ_BACK,
+        /** A read that returned an older value than the last acknowledged one. */
+        LOST,
+        /** A counter that was lower than the number of acknowledged increments. */
+        UNDERCOUNTED,
+        /** An increment that was applied more than once. */
+        COUNTED_TWICE,
+        /** A conditional write that was retried and then rejected because of its own first attempt. */
+        MET_ITSELF,
+        /** A conditional write that succeeded although the key had a value. */
+        TOOK_TAKEN
     }
 
     /**
@@ -72,7 +66,7 @@ final class Worker implements Runnable {
      * @param perSecond calls that it makes at most
      * @param tally where what became of a call is counted that begins now
      */
-    Worker(String name, Caller caller, int keys, double perSecond, Supplier<Tally> tally, Findings findings) {
+    Worker(String name, Caller caller, int keys, double perSecond, Supplier<Tally> tally, Multiset<Finding> findings) {
         this.name = name;
         this.caller = caller;
         this.begun = new int[keys];
@@ -151,7 +145,7 @@ final class Worker implements Runnable {
     }
 
     private void lost(String what) {
-        findings.lost.incrementAndGet();
+        findings.add(Finding.LOST);
         LOG.error("lost: {}", what);
     }
 
@@ -181,7 +175,7 @@ final class Worker implements Runnable {
         if (sum == null) {
             perhapsCounted[counter]++;
         } else if (sum < ++counted[counter]) {
-            findings.undercounted.incrementAndGet();
+            findings.add(Finding.UNDERCOUNTED);
         }
     }
 
@@ -191,7 +185,7 @@ final class Worker implements Runnable {
         if (taken == null) {
             unknownLocks.add(lock);
         } else if (!taken) {
-            findings.metItself.incrementAndGet();
+            findings.add(Finding.MET_ITSELF);
         }
     }
 
@@ -201,7 +195,7 @@ final class Worker implements Runnable {
         if (taken == null || unknownLocks.contains(lock)) {
             unknownLocks.add(lock);
         } else if (taken) {
-            findings.tookTaken.incrementAndGet();
+            findings.add(Finding.TOOK_TAKEN);
         }
     }
 
@@ -225,15 +219,15 @@ final class Worker implements Runnable {
         for (int counter = 0; counter < COUNTERS; counter++) {
             long sum = number(reader.get(counterKey(counter)));
             if (sum < counted[counter]) {
-                findings.undercounted.incrementAndGet();
+                findings.add(Finding.UNDERCOUNTED);
             }
-            findings.countedTwice.addAndGet(Math.max(0, sum - counted[counter] - perhapsCounted[counter]));
+            findings.add(Finding.COUNTED_TWICE, (int) Math.max(0, sum - counted[counter] - perhapsCounted[counter]));
         }
         for (int lock = 0; lock < locks; lock++) {
             if (!unknownLocks.contains(lock) && !name.equals(reader.get(lockKey(lock)))) {
                 lost(lockKey(lock) + " is not held");
             }
         }
-        findings.readBack.addAndGet(begun.length + COUNTERS + locks);
+        findings.add(Finding.READ_BACK, begun.length + COUNTERS + locks);
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.benchmarks.hits;
+package io.murmur.benchmarks.hitratio;
 
 import java.io.IOException;
 import java.util.function.ToLongFunction;

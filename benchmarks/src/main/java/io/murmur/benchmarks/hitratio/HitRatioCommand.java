@@ -1,11 +1,12 @@
-package io.murmur.benchmarks.hits;
+package io.murmur.benchmarks.hitratio;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmur.benchmarks.ClusterOptions;
-import io.murmur.benchmarks.RedisProcesses;
-import io.murmur.benchmarks.ResultOptions;
-import io.murmur.benchmarks.Results;
-import io.murmur.benchmarks.hits.Requests.ValueSizes;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Results;
 import io.murmur.client.BlockingCache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CallOptions;
@@ -35,18 +36,20 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Command that shows the hit ratios of caches with a budget: {@code ./murmur bench evictions}. */
+/** Measures the hit ratio of size-limited caches on real traces. */
 @Command(
-        name = "evictions",
+        name = "hit-ratio",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Replay real traces as cache-aside at QUORUM through a cluster whose caches have a budget, and against Caffeine and Redis with"
-                    + " allkeys-lfu, all with room for the same keys and values. The traces run side by side, each in a cache of its own.",
-            "Needs redis-server and redis-cli on the path. Exit code 0: each time within a point of Caffeine, and above Redis."
+            "Measure the hit ratio of size-limited caches, compared with Caffeine and Redis.",
+            "Replays each trace as cache-aside at QUORUM. Caffeine and Redis (allkeys-lfu) get capacity for the same"
+                    + " keys and values.",
+            "Needs redis-server and redis-cli on the path. Exits with 0 if Murmur is always above Redis and at most one"
+                    + " percentage point below Caffeine."
         },
-        footer = {"", "Example: ./murmur bench evictions --trace web07.trace.xz --trace web12.trace.xz"})
-public final class EvictionsCommand implements Callable<Integer> {
+        footer = {"", "Example: ./murmur bench hit-ratio --trace web07.trace.xz --trace web12.trace.xz"})
+public final class HitRatioCommand implements Callable<Integer> {
 
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
     private static final int REDIS_PORT_OFFSET = 500;
@@ -57,7 +60,11 @@ public final class EvictionsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--trace", paramLabel = "FILE", required = true, description = "as for 'bench hits'; repeatable")
+    @Option(
+            names = "--trace",
+            paramLabel = "FILE",
+            required = true,
+            description = "4-byte big-endian ids, plain or compressed with xz; repeatable")
     private List<Path> files = List.of();
 
     @Option(
@@ -98,7 +105,7 @@ public final class EvictionsCommand implements Callable<Integer> {
         }
 
         long bytes() {
-            return (long) entries() * requests.bytes(0);
+            return (long) entries() * Requests.RECORD_BYTES;
         }
 
         double percentOfRequests(int hits) {
@@ -124,7 +131,7 @@ public final class EvictionsCommand implements Callable<Integer> {
                 Map<Run, Future<Replay>> replays = new LinkedHashMap<>();
                 for (Path file : files) {
                     AccessTrace trace = AccessTrace.read(file, most);
-                    Run run = new Run(trace.name(), new Requests(trace.ids(), ValueSizes.FIXED), percent);
+                    Run run = new Run(trace.name(), new Requests(trace.ids()), percent);
                     String name = "trace-" + replays.size() + "-" + percent;
                     client.createCache(
                                     name,
@@ -139,7 +146,7 @@ public final class EvictionsCommand implements Callable<Integer> {
                 }
             }
         }
-        page.write(results.folder(), "evictions");
+        page.write(results.folder(), "hit-ratio");
         return isMet ? 0 : 1;
     }
 
@@ -160,14 +167,14 @@ public final class EvictionsCommand implements Callable<Integer> {
             } else {
                 TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
                 dueNanos = Math.max(dueNanos + nanosPerPut, System.nanoTime() - nanosPerPut * entries / 100);
-                cache.put(Requests.key(id), new byte[run.requests.sizes().of(id)], QUORUM);
+                cache.put(Requests.key(id), new byte[Requests.VALUE_BYTES], QUORUM);
             }
             if (++asked % LOOK_EVERY == 0 && asked - hits > entries) {
                 noteHeld(nodes.page(0, "/caches"), name, held);
             }
         }
         client.dropCache(name).join();
-        return new Replay(hits, entries, Math.round(held.getAverage() * run.requests.bytes(0)), 0);
+        return new Replay(hits, entries, Math.round(held.getAverage() * Requests.RECORD_BYTES));
     }
 
     private static void noteHeld(@Nullable JsonNode page, String name, LongSummaryStatistics held) {
@@ -180,11 +187,10 @@ public final class EvictionsCommand implements Callable<Integer> {
     }
 
     private boolean compare(Run run, Replay own, int redisPort, Results page) throws IOException, InterruptedException {
-        Replay peer = new RedisReplays(run.requests, cluster.data().resolve("redis"), redisPort, "allkeys-lfu")
-                .ofPayload(run.bytes());
+        Replay peer = RedisCache.replayHolding(
+                run.bytes(), run.requests, cluster.data().resolve("redis"), redisPort);
         double murmur = run.percentOfRequests(own.hits());
-        double caffeine =
-                run.percentOfRequests(new WindowTinyLfu(run.requests, run.bytes()).replay(run.requests.ids()));
+        double caffeine = run.percentOfRequests(caffeineHits(run));
         double redis = run.percentOfRequests(peer.hits());
         double held = 100.0 * own.heldBytes() / run.bytes();
         page.row(
@@ -197,7 +203,7 @@ public final class EvictionsCommand implements Callable<Integer> {
                 text(100.0 * peer.heldBytes() / run.bytes()));
         page.fact(new TreeMap<>(Map.of(
                 "benchmark",
-                "evictions",
+                "hit-ratio",
                 "trace",
                 run.trace,
                 "entries",
@@ -211,6 +217,23 @@ public final class EvictionsCommand implements Callable<Integer> {
                 "redis",
                 redis)));
         return murmur >= caffeine - 1 && murmur > redis;
+    }
+
+    private static int caffeineHits(Run run) {
+        Cache<Integer, Integer> cache = Caffeine.newBuilder()
+                .maximumWeight(run.bytes())
+                .weigher((Integer id, Integer bytes) -> bytes)
+                .executor(Runnable::run)
+                .build();
+        int hits = 0;
+        for (int id : run.requests.ids()) {
+            if (cache.getIfPresent(id) != null) {
+                hits++;
+            } else {
+                cache.put(id, Requests.RECORD_BYTES);
+            }
+        }
+        return hits;
     }
 
     private static String text(double percent) {

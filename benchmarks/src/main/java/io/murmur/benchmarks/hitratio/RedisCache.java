@@ -1,8 +1,7 @@
-package io.murmur.benchmarks.hits;
+package io.murmur.benchmarks.hitratio;
 
-import io.murmur.benchmarks.RedisProcesses;
+import io.murmur.benchmarks.common.RedisProcesses;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,10 +9,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** One Redis with a bound on its memory, one call after the other. */
-final class RedisCache implements BoundedCache, AutoCloseable {
+/** Replays a trace as cache-aside against one Redis with {@code allkeys-lfu}. */
+final class RedisCache implements AutoCloseable {
 
-    private static final byte[] EVERYTHING = "*".getBytes(StandardCharsets.US_ASCII);
     private static final Pattern USED = Pattern.compile("used_memory:(\\d+)");
 
     /** Calls at once where order does not matter: few, because their bytes count against the bound while they wait. */
@@ -23,17 +21,40 @@ final class RedisCache implements BoundedCache, AutoCloseable {
     private final RedisProcesses server;
     private final Jedis redis;
     private final long emptyBytes;
-    private int refused;
 
-    RedisCache(Requests requests, Path folder, int port, String policy) throws IOException, InterruptedException {
+    private RedisCache(Requests requests, Path folder, int port) throws IOException, InterruptedException {
         this.requests = requests;
         this.server = RedisProcesses.one(folder, port, RedisProcesses.Appending.NO);
         this.redis = new Jedis("127.0.0.1", port);
-        redis.configSet("maxmemory-policy", policy);
+        redis.configSet("maxmemory-policy", "allkeys-lfu");
         // A connection that has been used holds buffers, which count.
         fill(requests.distinct());
         redis.flushAll();
         this.emptyBytes = usedBytes();
+    }
+
+    /** Searches for the {@code maxmemory} at which Redis holds {@code payloadBytes} of keys and values. */
+    static Replay replayHolding(long payloadBytes, Requests requests, Path folder, int port)
+            throws IOException, InterruptedException {
+        Replay estimate;
+        try (RedisCache redis = new RedisCache(requests, folder, port)) {
+            // Filling is much faster than replaying, and gives a good first estimate.
+            estimate = Bound.search(payloadBytes, 2 * payloadBytes, Replay::heldBytes, bound -> {
+                redis.restart(bound);
+                redis.fill(requests.distinct());
+                return new Replay(0, bound, redis.heldBytes());
+            });
+        }
+        return Bound.search(payloadBytes, estimate.bound(), Replay::heldBytes, bound -> {
+            try (RedisCache redis = new RedisCache(requests, folder, port)) {
+                redis.restart(bound);
+                int hits = 0;
+                for (int id : requests.ids()) {
+                    hits += redis.request(id) ? 1 : 0;
+                }
+                return new Replay(hits, bound, redis.heldBytes());
+            }
+        });
     }
 
     /** What Redis counts against its bound. */
@@ -46,50 +67,40 @@ final class RedisCache implements BoundedCache, AutoCloseable {
     }
 
     /** Forgets everything; from now on as much memory as this beyond that of an empty server. */
-    void restart(long bytesBeyondEmpty) {
+    private void restart(long bytesBeyondEmpty) {
         redis.flushAll();
         redis.configSet("maxmemory", String.valueOf(emptyBytes + bytesBeyondEmpty));
     }
 
     /** Puts each of these, without getting any. */
-    void fill(int[] ids) {
+    private void fill(int[] ids) {
         for (int first = 0; first < ids.length; first += PIPELINE) {
             Pipeline pipeline = redis.pipelined();
             for (int i = first; i < Math.min(ids.length, first + PIPELINE); i++) {
-                pipeline.set(Requests.key(ids[i]), new byte[requests.sizes().of(ids[i])]);
+                pipeline.set(Requests.key(ids[i]), new byte[Requests.VALUE_BYTES]);
             }
             pipeline.sync();
         }
     }
 
-    @Override
-    public boolean request(int id) {
+    private boolean request(int id) {
         byte[] key = Requests.key(id);
         if (redis.get(key) != null) {
             return true;
         }
         try {
-            redis.set(key, new byte[requests.sizes().of(id)]);
+            redis.set(key, new byte[Requests.VALUE_BYTES]);
         } catch (JedisDataException e) {
             if (!String.valueOf(e.getMessage()).startsWith("OOM")) {
                 throw e;
             }
             // With the least bounds its own buffers leave no room at times: the application goes on without.
-            refused++;
         }
         return false;
     }
 
-    /** Puts that it had no room for. */
-    int refused() {
-        return refused;
-    }
-
-    @Override
-    public long heldBytes() {
-        return redis.keys(EVERYTHING).stream()
-                .mapToLong(key -> requests.bytes(Requests.idOf(key)))
-                .sum();
+    private long heldBytes() {
+        return redis.dbSize() * Requests.RECORD_BYTES;
     }
 
     @Override

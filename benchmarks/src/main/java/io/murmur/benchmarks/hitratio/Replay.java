@@ -1,10 +1,9 @@
-package io.murmur.benchmarks.hits;
+package io.murmur.benchmarks.hitratio;
 
 /**
- * Outcome of one replay of a trace.
+ * The result of one replay of a trace.
  *
- * @param bound that the cache had, in its own measure
- * @param heldBytes of keys and values, at the end
- * @param refused puts
+ * @param bound the size limit of the cache, in the cache's own unit
+ * @param heldBytes the total size of the keys and values that the cache held
  */
-record Replay(int hits, long bound, long heldBytes, int refused) {}
+record Replay(int hits, long bound, long heldBytes) {}

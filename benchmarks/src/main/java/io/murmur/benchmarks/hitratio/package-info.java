@@ -1,17 +1,5 @@
-/**
- * Which share of a real trace's requests a cache of so many bytes answers. In reading order:
- *
- * <ul>
- *   <li>{@link io.murmur.benchmarks.hits.EvictionsCommand}: {@code ./murmur bench evictions}, caches with a budget in a cluster.
- *   <li>{@link io.murmur.benchmarks.hits.HitRatio}: {@code ./murmur bench hits}.
- *   <li>{@link io.murmur.benchmarks.hits.Requests}: what is asked for, and how large it is.
- *   <li>{@link io.murmur.benchmarks.hits.BoundedCache}: who is asked: {@link io.murmur.benchmarks.hits.LeastRecentlyUsed}, {@link
- *       io.murmur.benchmarks.hits.WindowTinyLfu}, {@link io.murmur.benchmarks.hits.ReplicaMemory} (the memory of Murmur's own store), {@link
- *       io.murmur.benchmarks.hits.RedisCache}.
- *   <li>{@link io.murmur.benchmarks.hits.Optimum}: what none of them can exceed.
- * </ul>
- */
+/** {@code bench hit-ratio}: hit ratio of size-limited caches on real traces, compared with Caffeine and Redis. */
 @NullMarked
-package io.murmur.benchmarks.hits;
+package io.murmur.benchmarks.hitratio;
 
 import org.jspecify.annotations.NullMarked;

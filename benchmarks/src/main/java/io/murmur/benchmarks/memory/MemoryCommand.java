@@ -1,6 +1,10 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.memory;
 
-import io.murmur.benchmarks.JavaMemory.Instances;
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.benchmarks.common.MurmurTarget;
+import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Results;
 import io.murmur.benchmarks.driver.ClosedLoop;
 import io.murmur.benchmarks.driver.LoadStatistics;
 import io.murmur.benchmarks.driver.Target;
@@ -14,8 +18,8 @@ import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,24 +36,22 @@ import picocli.CommandLine.Spec;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 
-/** Memory that a record costs: a node that holds all of them, and one Redis that holds the same. */
+/** Measures the resident memory of one node and of one Redis that hold the same records. */
 @Command(
         name = "memory",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Fill a cluster of which every node holds every record, in memory, and one Redis that keeps nothing on disk with the same;"
-                    + " report the memory of one node's process and of Redis' and their ratio, and which classes hold the node's bytes.",
-            "A node is measured when nothing happens in it and all garbage has been collected.",
-            "By default storage.row-cache-bytes is as large as it takes; --set chooses otherwise. For other flags of the nodes' JVMs set MURMUR_JAVA_OPTIONS; with"
-                    + " -XX:NativeMemoryTracking=summary among them, what is not heap is told apart too.",
-            "Needs redis-server or valkey-server, and redis-cli on the path. Exit code 1: not all records were in memory."
+            "Measure resident memory per record, compared with Redis or Valkey.",
+            "Fills a cluster in which every node holds every record in its row cache, and measures one idle node after"
+                    + " a full garbage collection. Then does the same with one Redis that keeps nothing on disk.",
+            "Needs redis-server or valkey-server, and redis-cli on the path. Exits with 1 if some records were not in"
+                    + " memory."
         })
-final class MemoryUse implements Callable<Integer> {
+public final class MemoryCommand implements Callable<Integer> {
 
     private static final int IN_FLIGHT = 512;
     private static final int PIPELINE = 1000;
-    private static final int CLASSES_SHOWN = 14;
     private static final int PEER_OFFSET = 500;
     private static final int PROBES = 2000;
 
@@ -85,12 +87,6 @@ final class MemoryUse implements Callable<Integer> {
     @Mixin
     private ResultOptions results = new ResultOptions();
 
-    @Option(
-            names = "--name",
-            defaultValue = "memory",
-            description = "of the files with the outcome (default: ${DEFAULT-VALUE})")
-    private String name = "memory";
-
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -118,12 +114,10 @@ final class MemoryUse implements Callable<Integer> {
         if (!peer.equals("redis") && !peer.equals("valkey")) {
             throw new IOException("--peer is redis or valkey, not '" + peer + "'");
         }
-        List<String> settings = new ArrayList<>(List.of(
+        cluster.addDefaults(
                 "storage.row-cache-bytes=" + (long) keys * (ROW_CACHE_BYTES_BESIDE + keyBytes + valueBytes) + "B",
                 // Filling is not what is measured, and a machine that is busy with it may take its time.
-                "timeouts.write=30s"));
-        settings.addAll(cluster.settings);
-        cluster.settings = settings;
+                "timeouts.write=30s");
         Workload workload = new Workload(keys, keyBytes, valueBytes, 0, Workload.Distribution.UNIFORM, 1);
         Results report = new Results(
                 spec.commandLine().getOut(),
@@ -133,35 +127,46 @@ final class MemoryUse implements Callable<Integer> {
         report.line("");
         report.line(String.format(
                 Locale.ROOT,
-                "%,d records of %d + %d bytes; %d node(s), %s; node JVMs with %s.",
+                "%,d records of %d + %d bytes; %s; node JVMs with %s.",
                 keys,
                 keyBytes,
                 valueBytes,
-                cluster.nodes,
-                String.join(", ", cluster.settings),
+                cluster.words(),
                 jvmFlags()));
-        JavaMemory heap;
+        int peerPort;
         Measured node;
         long missing;
         try (LocalCluster nodes = cluster.start()) {
             ProcessHandle process = nodes.process(0).toHandle();
-            JavaMemory.of(process);
+            peerPort = nodes.port(0) + PEER_OFFSET;
+            collectGarbage(process);
             ProcessMemory empty = ProcessMemory.of(process);
             fill(nodes, workload);
             TimeUnit.SECONDS.sleep(settleSeconds);
-            heap = JavaMemory.of(process);
+            collectGarbage(process);
             node = new Measured("Murmur, one node", empty, ProcessMemory.of(process));
             missing = notInMemory(nodes, workload);
         }
-        Measured redis = measureRedis(workload);
-        report(report, node, redis, heap);
-        report.write(results.folder(), name);
+        Measured redis = measureRedis(workload, peerPort);
+        report(report, node, redis);
+        report.write(results.folder(), "memory");
         if (missing > 0) {
             report.line(missing + " of " + PROBES
                     + " reads were not answered by the row cache: raise storage.row-cache-bytes by --set.");
             return 1;
         }
         return 0;
+    }
+
+    /** Collects twice, because memory held by a cleaner is freed only by the second collection. */
+    private static void collectGarbage(ProcessHandle node) throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        for (int run = 0; run < 2; run++) {
+            String output = RedisProcesses.output(List.of(jcmd, String.valueOf(node.pid()), "GC.run"));
+            if (!output.contains("Command executed successfully")) {
+                throw new IOException("jcmd could not run a garbage collection in the node: " + output.strip());
+            }
+        }
     }
 
     /** Reads keys from the first to the last at all owners, and returns how many of them the first node had not in its row cache. */
@@ -207,10 +212,9 @@ final class MemoryUse implements Callable<Integer> {
         }
     }
 
-    private Measured measureRedis(Workload workload) throws IOException, InterruptedException {
-        int port = cluster.basePort + PEER_OFFSET;
+    private Measured measureRedis(Workload workload, int port) throws IOException, InterruptedException {
         try (RedisProcesses server = RedisProcesses.one(
-                        peer + "-server", cluster.data.resolve("redis"), port, RedisProcesses.Appending.NO);
+                        peer + "-server", cluster.data().resolve("redis"), port, RedisProcesses.Appending.NO);
                 Jedis redis = new Jedis("127.0.0.1", port)) {
             ProcessHandle process = server.handles().get(0);
             ProcessMemory empty = ProcessMemory.of(process);
@@ -232,7 +236,7 @@ final class MemoryUse implements Callable<Integer> {
         }
     }
 
-    private void report(Results report, Measured node, Measured redis, JavaMemory heap) {
+    private void report(Results report, Measured node, Measured redis) {
         double ratio = node.full.residentBytes() / (double) redis.full.residentBytes();
         report.header("process", "empty MiB", "full MiB", "of that anonymous", "bytes a record", "of that added");
         for (Measured each : List.of(node, redis)) {
@@ -247,42 +251,20 @@ final class MemoryUse implements Callable<Integer> {
         report.line("");
         report.line(String.format(
                 Locale.ROOT,
-                "**%.2f times its memory, and %.2f times what the records add.** The node's heap: %s MiB live (%.0f bytes a record), %s MiB committed.",
+                "**%.2f times its memory, and %.2f times what the records add.**",
                 ratio,
-                node.addedPerRecord(keys) / redis.addedPerRecord(keys),
-                mebibytes(heap.liveBytes()),
-                heap.liveBytes() / (double) keys,
-                mebibytes(heap.committedBytes())));
-        report.header("class", "objects", "MiB", "bytes a record");
-        for (Instances each :
-                heap.classes().subList(0, Math.min(CLASSES_SHOWN, heap.classes().size()))) {
-            report.row(
-                    "`" + each.name() + "`",
-                    String.format(Locale.ROOT, "%,d", each.count()),
-                    mebibytes(each.bytes()),
-                    String.format(Locale.ROOT, "%.1f", each.bytes() / (double) keys));
-        }
-        if (!heap.nativeBytes().isEmpty()) {
-            report.header("part of the JVM", "MiB committed");
-            heap.nativeBytes().forEach((part, bytes) -> report.row(part, mebibytes(bytes)));
-        }
-        report.fact(facts(node, redis, heap, ratio));
-    }
-
-    private Map<String, Object> facts(Measured node, Measured redis, JavaMemory heap, double ratio) {
+                node.addedPerRecord(keys) / redis.addedPerRecord(keys)));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("benchmark", "memory");
         facts.put("records", keys);
         facts.put("keyBytes", keyBytes);
         facts.put("valueBytes", valueBytes);
-        facts.put("settings", String.join(" ", cluster.settings));
+        facts.put("settings", cluster.words());
         facts.put("jvm", jvmFlags());
         node.addTo(facts, "node", keys);
         redis.addTo(facts, peer, keys);
-        facts.put("node.heapLiveBytes", heap.liveBytes());
-        facts.put("node.heapCommittedBytes", heap.committedBytes());
         facts.put("ratio", ratio);
-        return facts;
+        report.fact(facts);
     }
 
     private static String mebibytes(long bytes) {

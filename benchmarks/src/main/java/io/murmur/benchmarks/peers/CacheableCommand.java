@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.peers;
 
 import com.google.common.base.Joiner;
-import io.murmur.benchmarks.ResultOptions;
+import io.murmur.benchmarks.common.ResultOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -19,8 +19,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Cache a method of a Spring application by Murmur, Hazelcast, Redisson with one Redis, and Caffeine, in turns; report hits a second"
-                    + " and how long they take, without near caches and with them.",
+            "Compare @Cacheable hits with Hazelcast, Redisson and Caffeine, with and without near caches.",
             "Needs redis-server on the path, and what \"mvn -Ppeers -DskipTests package\" fetches."
         })
 public final class CacheableCommand implements Callable<Integer> {
@@ -67,12 +66,6 @@ public final class CacheableCommand implements Callable<Integer> {
     @Option(names = "--turns", defaultValue = "5", description = "of each row (default: ${DEFAULT-VALUE})")
     private int turns;
 
-    @Option(
-            names = "--name",
-            defaultValue = "cacheable",
-            description = "of the files of results (default: ${DEFAULT-VALUE})")
-    private String name = "cacheable";
-
     @Mixin
     private ResultOptions results = new ResultOptions();
 
@@ -97,7 +90,6 @@ public final class CacheableCommand implements Callable<Integer> {
                         MODULE.classPath(),
                         "io.murmur.benchmarks.peers.cacheable.CacheableComparison",
                         results.folder().toString(),
-                        name,
                         "--caches",
                         String.join(",", caches),
                         "--threads",

@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.peers;
 
-import io.murmur.benchmarks.MurmurTarget;
+import io.murmur.benchmarks.common.MurmurTarget;
 import io.murmur.benchmarks.driver.DriverProcess;
 import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;

@@ -1,17 +1,17 @@
 package io.murmur.benchmarks.peers;
 
-import io.murmur.benchmarks.Machine;
-import io.murmur.benchmarks.ResultOptions;
+import io.murmur.benchmarks.common.Machine;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Revision;
 import io.murmur.benchmarks.driver.Workload.Distribution;
 import io.murmur.benchmarks.peers.Cell.DataSet;
 import io.murmur.benchmarks.peers.Comparison.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,37 +27,22 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Murmur and others of its kind, in turns on one machine, under one load. */
+/** Compares Murmur with other caches under the same load, in alternating turns on one machine. */
 @Command(
         name = "peers",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Measure Murmur beside Redis and other caches: the same keys, values and calls in flight, in turns A B A B on one machine. Each has its"
-                    + " own client process; the servers of a pair are both up, and only one side is asked.",
-            "Each contender is compared with the Murmur contender whose promise is nearest; --list tells the promises.",
-            "Leaves a page, pictures and all turns as lines of JSON in the folder of results. Exit code 0: no call failed, no read missed, and all"
-                    + " that was asked for was measured."
+            "Compare throughput and latency with Redis, Cassandra, Hazelcast and Infinispan.",
+            "Each contender has its own client process, and is paired with the Murmur contender whose guarantees are"
+                    + " closest; --list shows them. The two sides alternate.",
+            "Exits with 0 if every contender was measured, no request failed and no read missed."
         },
-        footer = {
-            "",
-            "Presets:",
-            "  bars   200,000 keys, values of 100 bytes, uniform; PUT and GET; 64 in flight",
-            "  full   all combinations of 200,000 and 1,000,000 keys; 100, 1024, 65536 bytes;",
-            "         0, 0.5, 0.95, 1 reads; uniform and zipf; 1, 64, 256 in flight: hours",
-            "What is said by other options goes before what the preset says.",
-            "",
-            "Examples:",
-            "  ./murmur bench peers --list",
-            "  ./murmur bench peers --quick --contenders murmur-quorum,redis-cluster-always",
-            "  ./murmur bench peers --preset bars",
-            "  ./murmur bench peers --contenders murmur-one,redis-memory --mixes 0.95 --in-flight 1,64"
-        })
+        footer = {"", "Example: ./murmur bench peers --quick --contenders murmur-quorum,redis-cluster-always"})
 public final class PeersCommand implements Callable<Integer> {
 
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final List<Integer> QUICK_KEYS = List.of(20_000);
+    private static final int DEFAULT_KEYS = 200_000;
+    private static final int QUICK_KEYS = 20_000;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -80,31 +65,20 @@ public final class PeersCommand implements Callable<Integer> {
                     "all of a group take turns A B C A B C, instead of pairs: their servers must fit into the machine together")
     private boolean together;
 
-    @Option(
-            names = "--preset",
-            paramLabel = "bars|full",
-            defaultValue = "bars",
-            description = "(default: ${DEFAULT-VALUE})")
-    private String presetName = "bars";
+    @Option(names = "--sizes", split = ",", paramLabel = "BYTES", description = "value sizes (default: 100)")
+    private List<Integer> sizes = List.of(100);
 
-    @Option(names = "--sizes", split = ",", paramLabel = "BYTES", description = "of values")
-    private @Nullable List<Integer> sizes;
+    @Option(names = "--mixes", split = ",", paramLabel = "SHARE", description = "shares of reads (default: 0,1)")
+    private List<Double> mixes = List.of(0.0, 1.0);
 
-    @Option(
-            names = "--mixes",
-            split = ",",
-            paramLabel = "SHARE",
-            description = "of reads, 0 (PUT alone) to 1 (GET alone)")
-    private @Nullable List<Double> mixes;
+    @Option(names = "--distributions", split = ",", paramLabel = "NAME", description = "uniform (default), zipf")
+    private List<Distribution> distributions = List.of(Distribution.UNIFORM);
 
-    @Option(names = "--distributions", split = ",", paramLabel = "NAME", description = "uniform, zipf")
-    private @Nullable List<Distribution> distributions;
-
-    @Option(names = "--keys", split = ",", paramLabel = "NUMBER", description = "different keys, of 24 bytes")
+    @Option(names = "--keys", split = ",", paramLabel = "N", description = "numbers of keys (default: 200000)")
     private @Nullable List<Integer> keys;
 
-    @Option(names = "--in-flight", split = ",", paramLabel = "NUMBER", description = "calls on their way at once")
-    private @Nullable List<Integer> inFlight;
+    @Option(names = "--in-flight", split = ",", paramLabel = "N", description = "concurrent requests (default: 64)")
+    private List<Integer> inFlight = List.of(64);
 
     @Option(
             names = "--most-data",
@@ -168,32 +142,6 @@ public final class PeersCommand implements Callable<Integer> {
                             + " (default: ${DEFAULT-VALUE})")
     private int basePort;
 
-    /** What is measured when nothing else is said. */
-    private record Preset(
-            List<Integer> sizes,
-            List<Double> mixes,
-            List<Distribution> distributions,
-            List<Integer> keys,
-            List<Integer> inFlight) {
-
-        private static final Preset BARS = new Preset(
-                List.of(100), List.of(0.0, 1.0), List.of(Distribution.UNIFORM), List.of(200_000), List.of(64));
-        private static final Preset FULL = new Preset(
-                List.of(100, 1024, 65536),
-                List.of(0.0, 0.5, 0.95, 1.0),
-                List.of(Distribution.UNIFORM, Distribution.ZIPF),
-                List.of(200_000, 1_000_000),
-                List.of(1, 64, 256));
-
-        static Preset named(String name) throws IOException {
-            return switch (name) {
-                case "bars" -> BARS;
-                case "full" -> FULL;
-                default -> throw new IOException("--preset knows bars and full, not " + name);
-            };
-        }
-    }
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -203,36 +151,43 @@ public final class PeersCommand implements Callable<Integer> {
         }
         Settings settings = settings();
         List<List<Contender>> rounds = rounds();
-        Preset loads = loads();
-        List<DataSet> dataSets = Cell.dataSets(loads.keys, loads.sizes, (long) mostDataMebibytes << 20);
+        List<Integer> keyCounts = Objects.requireNonNullElse(keys, List.of(quick ? QUICK_KEYS : DEFAULT_KEYS));
+        List<DataSet> dataSets = Cell.dataSets(keyCounts, sizes, (long) mostDataMebibytes << 20);
         Report report = report(rounds, dataSets, settings);
-        Console console = new Console(out);
-        console.head(Machine.here().toString(), estimate(rounds, dataSets, loads, settings));
+        out.println(estimate(rounds, dataSets, settings));
         Folders.prepare(data);
         int round = 0;
         for (List<Contender> contest : rounds) {
             for (DataSet dataSet : dataSets) {
                 round++;
-                console.round(contest, dataSet);
-                compare(round, contest, cells(dataSet, loads), settings, report, console);
+                compare(round, contest, cells(dataSet), settings, report, out);
                 report.write();
             }
         }
-        out.printf("%nwritten to %s%n", report.write());
+        Path page = report.write();
+        out.printf("%n%s%nwritten to %s%n", Files.readString(page), page);
         out.flush();
         return report.isClean() ? 0 : 1;
     }
 
     private void compare(
-            int round, List<Contender> contest, List<Cell> cells, Settings settings, Report report, Console console)
+            int round, List<Contender> contest, List<Cell> cells, Settings settings, Report report, PrintWriter out)
             throws InterruptedException {
-        Comparison comparison = new Comparison(settings, console::progress, turn -> {
+        Comparison comparison = new Comparison(settings, out::println, turn -> {
             try {
                 report.add(turn);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            console.turn(turn);
+            out.printf(
+                    Locale.ROOT,
+                    "%-31s %-26s %,10.0f/s, p99 %.3f ms, %,d errors, %,d misses%n",
+                    turn.cell().words(),
+                    turn.contender(),
+                    turn.operationsPerSecond(),
+                    turn.millis("p99"),
+                    turn.errors(),
+                    turn.misses());
         });
         try {
             report.versions(comparison.run(round, contest, cells));
@@ -242,23 +197,12 @@ public final class PeersCommand implements Callable<Integer> {
                     String.join(", ", contest.stream().map(Contender::name).toList()) + " with "
                             + cells.get(0).data().words() + ": " + e.getMessage();
             report.failed(what);
-            console.progress("FAILED    " + what);
+            out.println("FAILED    " + what);
         }
     }
 
-    /** What the preset says, unless the options say otherwise. */
-    private Preset loads() throws IOException {
-        Preset preset = Preset.named(presetName);
-        return new Preset(
-                Objects.requireNonNullElse(sizes, preset.sizes),
-                Objects.requireNonNullElse(mixes, preset.mixes),
-                Objects.requireNonNullElse(distributions, preset.distributions),
-                Objects.requireNonNullElse(keys, quick ? QUICK_KEYS : preset.keys),
-                Objects.requireNonNullElse(inFlight, preset.inFlight));
-    }
-
-    private static List<Cell> cells(DataSet dataSet, Preset loads) {
-        return Cell.cells(dataSet, loads.mixes, loads.distributions, loads.inFlight);
+    private List<Cell> cells(DataSet dataSet) {
+        return Cell.cells(dataSet, mixes, distributions, inFlight);
     }
 
     private Settings settings() throws IOException {
@@ -300,9 +244,8 @@ public final class PeersCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private static String estimate(
-            List<List<Contender>> rounds, List<DataSet> dataSets, Preset loads, Settings settings) {
-        int cells = cells(dataSets.get(0), loads).size();
+    private String estimate(List<List<Contender>> rounds, List<DataSet> dataSets, Settings settings) {
+        int cells = cells(dataSets.get(0)).size();
         long all = rounds.stream()
                 .mapToLong(contest -> dataSets.size() * settings.seconds(contest.size(), cells))
                 .sum();
@@ -337,7 +280,7 @@ public final class PeersCommand implements Callable<Integer> {
                         settings.firstWarmupSeconds()));
         return new Report(
                 results.folder(),
-                "peers-" + STAMP.format(now),
+                "peers",
                 new Report.Facts(
                         now.toString(),
                         Machine.here().toString(),

@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.peers;
 
-import io.murmur.benchmarks.RedisProcesses;
-import io.murmur.benchmarks.RedisProcesses.Appending;
+import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

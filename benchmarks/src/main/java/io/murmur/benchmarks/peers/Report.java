@@ -3,26 +3,20 @@ package io.murmur.benchmarks.peers;
 import io.murmur.benchmarks.driver.JsonLine;
 import io.murmur.benchmarks.peers.Cell.DataSet;
 import io.murmur.benchmarks.peers.Turn.Summary;
-import io.murmur.benchmarks.report.BarChart;
-import io.murmur.benchmarks.report.BarChart.Bar;
-import io.murmur.benchmarks.report.BarChart.Group;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * What a run of the comparison has shown: a page, all turns as lines of JSON, and pictures. Turns are written as they come and the page after each
- * round, so that a run that is broken off has lost nothing.
+ * Writes the result of a comparison as a Markdown page and as one JSON line per turn. Turns are written as they finish
+ * and the page after each round, so an interrupted run keeps its results.
  */
 final class Report {
 
@@ -61,11 +55,9 @@ final class Report {
     void add(Turn turn) throws IOException {
         turns.add(turn);
         Files.createDirectories(folder);
-        Files.writeString(
+        Files.write(
                 folder.resolve(name + ".jsonl"),
-                JsonLine.of(turn.facts()) + "\n",
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+                turns.stream().map(each -> JsonLine.of(each.facts())).toList());
     }
 
     void versions(Map<String, String> of) {
@@ -81,7 +73,7 @@ final class Report {
         return failures.isEmpty() && turns.stream().allMatch(turn -> turn.errors() == 0 && turn.misses() == 0);
     }
 
-    /** Writes the page and its pictures; returns where the page is. */
+    /** Writes the page and returns its path. */
     Path write() throws IOException {
         Files.createDirectories(folder);
         StringBuilder page = new StringBuilder();
@@ -111,14 +103,6 @@ final class Report {
                     (contest, sides) -> sides.values().forEach(side -> page.append(row(contest, side, sides))));
         });
         list(page, "Errors", errorLines());
-        for (Picture picture : pictures()) {
-            Files.writeString(folder.resolve(picture.file), picture.svg);
-            page.append("\n![")
-                    .append(picture.title)
-                    .append("](")
-                    .append(picture.file)
-                    .append(")\n");
-        }
         Path path = folder.resolve(name + ".md");
         Files.writeString(path, page);
         return path;
@@ -191,67 +175,5 @@ final class Report {
         kinds.forEach((contender, of) -> of.forEach(
                 (kind, times) -> lines.add(String.format(Locale.ROOT, "%s: %,d x %s", contender, times, kind))));
         return lines;
-    }
-
-    // ---- pictures
-
-    private record Picture(String file, String title, String svg) {}
-
-    /** Loads that are shown in one picture: they differ in the share of reads only. */
-    private record Scene(DataSet data, String words, String file) {}
-
-    private List<Picture> pictures() {
-        Map<Scene, Map<Contest, Map<String, Summary>>> scenes = new LinkedHashMap<>();
-        contests()
-                .forEach((contest, sides) -> scenes.computeIfAbsent(scene(contest.cell), any -> new LinkedHashMap<>())
-                        .put(contest, sides));
-        List<Picture> pictures = new ArrayList<>();
-        scenes.forEach((scene, contests) -> {
-            pictures.add(picture(
-                    scene,
-                    contests,
-                    "throughput",
-                    "operations/s",
-                    Summary::operationsPerSecond,
-                    value -> String.format(Locale.ROOT, "%,.0f/s", value)));
-            pictures.add(picture(
-                    scene,
-                    contests,
-                    "p99",
-                    "p99 latency, ms",
-                    side -> side.millis("p99"),
-                    value -> String.format(Locale.ROOT, "%.2f ms", value)));
-        });
-        return pictures;
-    }
-
-    private Scene scene(Cell cell) {
-        DataSet data = cell.data();
-        String distribution = cell.distribution().name().toLowerCase(Locale.ROOT);
-        return new Scene(
-                data,
-                data.words() + ", " + distribution + ", " + cell.inFlight() + " in flight",
-                name + "-" + data.keys() + "-keys-" + data.valueBytes() + "-bytes-" + distribution + "-"
-                        + cell.inFlight() + "-in-flight");
-    }
-
-    private static Picture picture(
-            Scene scene,
-            Map<Contest, Map<String, Summary>> contests,
-            String what,
-            String label,
-            ToDoubleFunction<Summary> figure,
-            Function<Double, String> text) {
-        List<Group> groups = new ArrayList<>();
-        contests.forEach((contest, sides) -> groups.add(new Group(
-                contest.cell.mix(),
-                sides.values().stream()
-                        .map(side -> {
-                            double value = figure.applyAsDouble(side);
-                            return new Bar(side.first().contender(), value, text.apply(value));
-                        })
-                        .toList())));
-        String title = what + ": " + scene.words;
-        return new Picture(scene.file + "-" + what + ".svg", title, new BarChart(title, label, groups).svg());
     }
 }

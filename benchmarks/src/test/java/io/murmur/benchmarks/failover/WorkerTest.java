@@ -1,9 +1,11 @@
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.murmur.benchmarks.callers.Worker.Findings;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.murmur.benchmarks.failover.Worker.Finding;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,7 @@ final class WorkerTest {
 
     private static final int CALLS = 5_000;
 
-    private final Findings findings = new Findings();
+    private final Multiset<Finding> findings = HashMultiset.create();
     private final Tally tally = new Tally();
 
     /** A cluster that does as it is told, until a test has it do something else. */
@@ -63,11 +65,11 @@ final class WorkerTest {
     }
 
     private void assertAllIsWell() {
-        assertEquals(0, findings.lost.get());
-        assertEquals(0, findings.undercounted.get());
-        assertEquals(0, findings.countedTwice.get());
-        assertEquals(0, findings.metItself.get());
-        assertEquals(0, findings.tookTaken.get());
+        assertEquals(0, findings.count(Finding.LOST));
+        assertEquals(0, findings.count(Finding.UNDERCOUNTED));
+        assertEquals(0, findings.count(Finding.COUNTED_TWICE));
+        assertEquals(0, findings.count(Finding.MET_ITSELF));
+        assertEquals(0, findings.count(Finding.TOOK_TAKEN));
         assertEquals(CALLS, tally.calls());
     }
 
@@ -77,7 +79,7 @@ final class WorkerTest {
 
         assertAllIsWell();
         assertEquals(0, tally.failed());
-        assertTrue(findings.readBack.get() > 10);
+        assertTrue(findings.count(Finding.READ_BACK) > 10);
     }
 
     @Test
@@ -121,7 +123,7 @@ final class WorkerTest {
             }
         });
 
-        assertTrue(findings.lost.get() > 0);
+        assertTrue(findings.count(Finding.LOST) > 0);
     }
 
     @Test
@@ -133,7 +135,7 @@ final class WorkerTest {
             }
         });
 
-        assertTrue(findings.undercounted.get() > 0);
+        assertTrue(findings.count(Finding.UNDERCOUNTED) > 0);
     }
 
     @Test
@@ -148,7 +150,7 @@ final class WorkerTest {
             }
         });
 
-        assertTrue(findings.countedTwice.get() > 0);
+        assertTrue(findings.count(Finding.COUNTED_TWICE) > 0);
     }
 
     @Test
@@ -161,7 +163,7 @@ final class WorkerTest {
             }
         });
 
-        assertTrue(findings.metItself.get() > 0);
-        assertTrue(findings.tookTaken.get() > 0);
+        assertTrue(findings.count(Finding.MET_ITSELF) > 0);
+        assertTrue(findings.count(Finding.TOOK_TAKEN) > 0);
     }
 }

@@ -1,4 +1,4 @@
 @NullMarked
-package io.murmur.benchmarks.callers;
+package io.murmur.benchmarks.failover;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.murmur.benchmarks;
+package io.murmur.benchmarks.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,19 +109,5 @@ class ReportTest {
         other.failed("theirs did not start");
         assertThat(other.isClean()).isFalse();
         assertThat(Files.readString(other.write())).contains("## Failed", "- theirs did not start");
-    }
-
-    @Test
-    void thePageShowsPicturesThatAreThere() throws IOException {
-        report.add(turn(1, "ours", 1, 1000, "{}"));
-
-        String page = Files.readString(report.write());
-
-        try (Stream<Path> files = Files.list(folder)) {
-            List<String> pictures = files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".svg"))
-                    .toList();
-            assertThat(pictures).hasSize(2).allSatisfy(name -> assertThat(page).contains("](" + name + ")"));
-        }
     }
 }

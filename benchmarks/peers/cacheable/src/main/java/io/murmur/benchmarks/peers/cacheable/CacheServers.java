@@ -5,7 +5,7 @@ import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.NearCacheConfig;
 import com.hazelcast.core.HazelcastInstance;
-import io.murmur.benchmarks.RedisProcesses;
+import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.peers.HazelcastServers;
 import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
 import io.murmur.client.CacheOptions;

@@ -3,7 +3,7 @@ package io.murmur.benchmarks.peers.cacheable;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.io.Closer;
-import io.murmur.benchmarks.Results;
+import io.murmur.benchmarks.common.Results;
 import io.murmur.client.ConsistencyLevel;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -46,9 +46,9 @@ final class CacheableComparison {
 
     private CacheableComparison() {}
 
-    /** Takes what {@code ./murmur bench cacheable} has been told: the folder for the results, their name, and then the options with their values. */
+    /** Takes the results folder, followed by all options of {@code ./murmur bench cacheable} with their values. */
     public static void main(String[] arguments) throws Exception {
-        List<String> options = List.of(arguments).subList(2, arguments.length);
+        List<String> options = List.of(arguments).subList(1, arguments.length);
         UnaryOperator<String> option = name -> options.get(options.indexOf(name) + 1);
         int keys = Integer.parseInt(option.apply("--keys"));
         int seconds = Integer.parseInt(option.apply("--seconds"));
@@ -97,7 +97,7 @@ final class CacheableComparison {
                 methods.keySet().forEach(cache -> report(results, cache, count, turns.get(cache)));
             }
         }
-        results.write(Path.of(arguments[0]), arguments[1]);
+        results.write(Path.of(arguments[0]), "cacheable");
         // Some clients leave threads.
         System.exit(0);
     }

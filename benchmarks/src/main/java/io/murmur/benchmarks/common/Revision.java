@@ -1,16 +1,15 @@
-package io.murmur.benchmarks.peers;
+package io.murmur.benchmarks.common;
 
-import io.murmur.benchmarks.RedisProcesses;
 import java.io.IOException;
 import java.util.List;
 
-/** Which Murmur it is. */
-final class Revision {
+/** Identifies the measured version of Murmur. */
+public final class Revision {
 
     private Revision() {}
 
-    /** The commit that the sources are at, if they are under git, and whether they differ from it. */
-    static String here() {
+    /** Returns the checked-out commit, marked if the working tree has changes. */
+    public static String here() {
         String home = System.getProperty("murmur.home", ".");
         try {
             String described = RedisProcesses.output(

@@ -1,0 +1,43 @@
+package io.murmur.benchmarks;
+
+import io.murmur.benchmarks.cost.CostCommand;
+import io.murmur.benchmarks.failover.FailoverCommand;
+import io.murmur.benchmarks.hitratio.HitRatioCommand;
+import io.murmur.benchmarks.jmh.JmhCommand;
+import io.murmur.benchmarks.memory.MemoryCommand;
+import io.murmur.benchmarks.peers.CacheableCommand;
+import io.murmur.benchmarks.peers.PeersCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** Runs {@code ./murmur bench SUBCOMMAND}. */
+@Command(
+        name = "bench",
+        mixinStandardHelpOptions = true,
+        description = "Run a benchmark. See docs/benchmarks.md.",
+        subcommands = {
+            CostCommand.class,
+            PeersCommand.class,
+            CacheableCommand.class,
+            FailoverCommand.class,
+            MemoryCommand.class,
+            HitRatioCommand.class,
+            JmhCommand.class
+        })
+public final class Main {
+
+    private Main() {}
+
+    /** Exits with 0 on success, 1 if the benchmark missed its target, and 2 if it could not run. */
+    public static void main(String[] arguments) {
+        // The failover benchmark moves nodes to new addresses; by default the JVM caches DNS results for 30 s.
+        io.murmur.node.cli.Main.lookNamesUpAnew();
+        System.exit(new CommandLine(new Main())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionExceptionHandler((failure, command, parsed) -> {
+                    command.getErr().println("murmur bench: " + failure.getMessage());
+                    return 2;
+                })
+                .execute(arguments));
+    }
+}

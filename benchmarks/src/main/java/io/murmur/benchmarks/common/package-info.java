@@ -1,0 +1,5 @@
+/** Code shared by the benchmarks: starts Murmur and Redis processes, and writes result files. */
+@NullMarked
+package io.murmur.benchmarks.common;
+
+import org.jspecify.annotations.NullMarked;
