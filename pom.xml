@@ -56,6 +56,7 @@
     <module>benchmarks</module>
     <module>docker</module>
     <module>testing/scenarios</module>
+    <module>testing/system</module>
     <module>testing/redis-compatibility</module>
     <module>testing/architecture</module>
   </modules>

@@ -1,0 +1,151 @@
+package io.murmur.testing.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.murmur.client.MurmurClient;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+
+/** Starts three node processes and injects faults. A fourth node can join later. Logs are under {@code target/}. */
+final class Nodes implements AutoCloseable {
+
+    static final int FOUNDERS = 3;
+    static final int NEWCOMER = FOUNDERS;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    private final LocalCluster cluster;
+
+    /** Runs while a fault is in effect. */
+    interface Action {
+        void run() throws Exception;
+    }
+
+    private Nodes(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns a ready cluster. Each setting has the form {@code key=value}. */
+    static Nodes start(String name, int basePort, String... settings) throws IOException, InterruptedException {
+        List<String> flags = new ArrayList<>(List.of("--set", "shards=1", "--set", "storage.free-disk-floor=0"));
+        for (String setting : settings) {
+            flags.addAll(List.of("--set", setting));
+        }
+        List<String> jvmFlags = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+        LocalCluster cluster =
+                new LocalCluster(Path.of("target", name), basePort, FOUNDERS, FOUNDERS + 1, flags, jvmFlags);
+        try {
+            cluster.checkPorts();
+            cluster.prepareFolder();
+            cluster.startFounders();
+            for (int node = 0; node < FOUNDERS; node++) {
+                cluster.awaitReady(node);
+            }
+        } catch (IOException | InterruptedException e) {
+            cluster.close();
+            throw e;
+        }
+        return new Nodes(cluster);
+    }
+
+    /** Polls a condition, and fails the test if it stays false. */
+    static void await(String description, Callable<Boolean> condition) {
+        Awaitility.await(description)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(TIMEOUT)
+                .until(condition);
+    }
+
+    /** Returns a new Java client with the default settings. */
+    MurmurClient client() {
+        MurmurClient.Builder builder = MurmurClient.builder();
+        IntStream.range(0, FOUNDERS).mapToObj(cluster::address).forEach(builder::seed);
+        return builder.build();
+    }
+
+    /** Returns the {@code host:port} addresses for Redis clients. */
+    List<String> redisAddresses() {
+        return IntStream.range(0, FOUNDERS)
+                .mapToObj(node -> cluster.host(node) + ":" + cluster.respPort(node))
+                .toList();
+    }
+
+    /** Kills a node with SIGKILL, runs the action, and restarts the node. */
+    void whileKilled(int node, Action action) throws Exception {
+        cluster.kill(node);
+        try {
+            action.run();
+        } finally {
+            cluster.start(node);
+            cluster.awaitReady(node);
+        }
+    }
+
+    /** Pauses a node with SIGSTOP while the action runs. Its connections stay open, as in a network partition. */
+    void whilePaused(int node, Action action) throws Exception {
+        signal("-STOP", node);
+        try {
+            action.run();
+        } finally {
+            signal("-CONT", node);
+        }
+    }
+
+    /** Waits until the three founders report that they are ready. */
+    void awaitReady() throws IOException, InterruptedException {
+        for (int node = 0; node < FOUNDERS; node++) {
+            cluster.awaitReady(node);
+        }
+    }
+
+    private void signal(String signal, int node) throws IOException, InterruptedException {
+        String pid = String.valueOf(cluster.process(node).pid());
+        assertThat(new ProcessBuilder("kill", signal, pid).start().waitFor()).isZero();
+    }
+
+    /** Starts the fourth node, and returns without waiting for it to join. */
+    void startNewcomer() throws IOException {
+        cluster.start(NEWCOMER);
+    }
+
+    /** Asks the cluster to remove a node from the ring, and returns without waiting for the change. */
+    void requestLeave(int node) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + cluster.host(0) + ":" + cluster.httpPort(0) + "/ring/changes"))
+                .header("Content-Type", "application/json")
+                .header("Authorization", "Bearer " + cluster.httpToken(0))
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"change\": \"leave\", \"node\": \"" + LocalCluster.name(node) + "\"}"))
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
+        }
+    }
+
+    /** Returns a node's {@code /cluster} page, or a missing node if it does not answer. */
+    JsonNode clusterPage(int node) throws IOException, InterruptedException {
+        JsonNode page = cluster.page(node, "/cluster");
+        return page == null ? MissingNode.getInstance() : page;
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
