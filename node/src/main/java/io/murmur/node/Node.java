@@ -1,21 +1,16 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Interception;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Fatal;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Publication;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.RespSettings;
 import io.murmur.node.http.HttpAccess;
@@ -26,6 +21,12 @@ import io.murmur.node.memory.ByteBudget;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.node.redis.RespPort;
 import io.murmur.node.security.Security;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.identity.Identity;
@@ -324,6 +325,7 @@ public final class Node implements AutoCloseable {
                 bootstrap,
                 security == null ? null : security::dialling,
                 clock,
+                PeerMessageCodec::new,
                 WireWriter.sharing());
     }
 

@@ -1,9 +1,10 @@
 package io.murmur.simulation;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
+import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class Port {
     }
 
     void open(Clock clock, BiConsumer<NodeId, Message> receiver) {
-        plug = new Plug(new MessageCodec(clock), receiver);
+        plug = new Plug(new PeerMessageCodec(clock), receiver);
     }
 
     void close() {
