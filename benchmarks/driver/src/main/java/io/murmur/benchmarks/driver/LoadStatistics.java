@@ -26,6 +26,14 @@ public final class LoadStatistics {
         errors.merge(errors.size() < MAX_KINDS || errors.containsKey(kind) ? kind : "others", times, Long::sum);
     }
 
+    /** Takes in what another has seen. */
+    public void add(LoadStatistics other) {
+        readMicros.add(other.readMicros);
+        writeMicros.add(other.writeMicros);
+        misses += other.misses;
+        other.errors.forEach(this::failed);
+    }
+
     /** Of the reads that were answered. */
     public Histogram readMicros() {
         return readMicros;
