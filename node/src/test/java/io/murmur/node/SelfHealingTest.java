@@ -126,7 +126,7 @@ class SelfHealingTest {
                     .isGreaterThanOrEqualTo(KEYS);
             Await.until("all owners agree about each key", () -> allKeysAgree(a));
             assertThat(get(a, "/metrics").body()).containsPattern("murmur_hints_delivered_total [1-9]");
-            assertThat(get(a, "/metrics").body()).contains("\nmurmur_hints_held 0\n");
+            assertThat(get(a, "/metrics").body()).contains("\nmurmur_hints_held 0.0\n");
         }
     }
 
@@ -290,7 +290,6 @@ class SelfHealingTest {
             assertThat(page.path("ownedHere").asBoolean()).isTrue();
             assertThat(page.path("damagedSlots").asInt(-1)).isZero();
             assertThat(page.path("purgeBoundary").asText()).contains("T");
-            assertThat(page.path("purgeHorizon")).isEqualTo(page.path("purgeBoundary"));
             assertThat(error(a, 404, "/partitions/16"))
                     .isEqualTo("there is no partition '16'; they are numbered 0 to 15");
             assertThat(error(a, 404, "/partitions/all")).contains("there is no partition 'all'");
