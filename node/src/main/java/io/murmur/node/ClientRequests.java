@@ -4,6 +4,7 @@ import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.node.control.CacheAdmin;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;

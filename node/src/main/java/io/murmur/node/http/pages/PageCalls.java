@@ -2,7 +2,6 @@ package io.murmur.node.http.pages;
 
 import io.murmur.model.Key;
 import io.murmur.model.Level;
-import io.murmur.node.Node;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
@@ -22,7 +21,7 @@ final class PageCalls {
      *
      * @param request made of its deadline
      */
-    static CompletableFuture<List<ClientReply.Result>> call(Node node, LongFunction<ClientRequest> request) {
+    static CompletableFuture<List<ClientReply.Result>> call(NodeView node, LongFunction<ClientRequest> request) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         long now = node.clock().monotonicNanos();
         node.engine().call(request.apply(now + TIMEOUT.toNanos()), now, node.httpLoop(), reply::complete);
@@ -34,7 +33,7 @@ final class PageCalls {
     }
 
     /** Reads keys at QUORUM. */
-    static CompletableFuture<List<ClientReply.Result>> read(Node node, List<Key> keys) {
+    static CompletableFuture<List<ClientReply.Result>> read(NodeView node, List<Key> keys) {
         return call(node, deadline -> new ClientRequest.GetAll(0, 0, deadline, keys, Level.QUORUM, false));
     }
 }

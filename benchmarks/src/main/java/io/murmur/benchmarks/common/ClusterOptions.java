@@ -1,0 +1,132 @@
+package io.murmur.benchmarks.common;
+
+import io.murmur.client.MurmurClient;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Command-line options that configure and start the node processes of a benchmark. */
+public final class ClusterOptions {
+
+    @Option(names = "--nodes", defaultValue = "3", description = "processes to start (default: ${DEFAULT-VALUE})")
+    private int nodes;
+
+    @Option(names = "--shards", defaultValue = "1", description = "event loops of each (default: ${DEFAULT-VALUE})")
+    private int shards;
+
+    @Option(
+            names = "--durability",
+            paramLabel = "fsync|interval",
+            defaultValue = "fsync",
+            description = "when a node acknowledges (default: ${DEFAULT-VALUE})")
+    private String durability = "fsync";
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "a setting for every node; repeatable; './murmur config' lists all")
+    private List<String> settings = List.of();
+
+    @Option(
+            names = "--data",
+            paramLabel = "FOLDER",
+            defaultValue = ".murmur/bench",
+            description = "where the nodes keep their data; emptied first (default: ${DEFAULT-VALUE})")
+    private Path data = Path.of(".murmur", "bench");
+
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            defaultValue = "7201",
+            description = "the first node's port; HTTP is 1000 higher (default: ${DEFAULT-VALUE})")
+    private int basePort;
+
+    /** Starts the nodes and waits until they are ready. They stop when this process exits. */
+    public LocalCluster start() throws IOException, InterruptedException {
+        return start(node -> "127.0.0.1", data, basePort);
+    }
+
+    /** Adds node settings that {@code --set} can override. */
+    public void addDefaults(String... defaults) {
+        settings = Stream.concat(Stream.of(defaults), settings.stream()).toList();
+    }
+
+    /**
+     * Starts the same number of nodes with the launcher of another checkout.
+     *
+     * @param folder the name of their data folder, inside {@link #data()}
+     * @param portOffset the distance of their ports from {@code --base-port}
+     */
+    public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
+        LocalCluster.Hosts launched = new LocalCluster.Hosts() {
+            @Override
+            public String address(int node) {
+                return "127.0.0.1";
+            }
+
+            @Override
+            public List<String> run(int node, List<String> command) {
+                List<String> line = new ArrayList<>(command.subList(command.indexOf("node"), command.size()));
+                line.addFirst(home.resolve("murmur").toAbsolutePath().toString());
+                return line;
+            }
+        };
+        return start(launched, data.resolve(folder), basePort + portOffset);
+    }
+
+    private LocalCluster start(LocalCluster.Hosts hosts, Path folder, int port)
+            throws IOException, InterruptedException {
+        if (nodes < 1 || shards < 1) {
+            throw new IOException("--nodes and --shards must be at least 1");
+        }
+        List<String> flags = new ArrayList<>(
+                List.of("--set", "shards=" + shards, "--set", "caches=default:durability=" + durability));
+        settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
+        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, List.of(), hosts);
+        cluster.checkPorts();
+        cluster.prepareFolder();
+        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
+        cluster.startFounders();
+        for (int node = 0; node < nodes; node++) {
+            cluster.awaitReady(node);
+        }
+        return cluster;
+    }
+
+    /** Describes the cluster for a result page. */
+    public String words() {
+        return String.format(
+                Locale.ROOT,
+                "%d nodes with %d shard(s), durability %s%s",
+                nodes,
+                shards,
+                durability,
+                settings.isEmpty() ? "" : ", " + String.join(", ", settings));
+    }
+
+    /** Returns the data folder, which {@link #start()} empties. Other servers may use subfolders of it. */
+    public Path data() {
+        return data;
+    }
+
+    public static MurmurClient connect(List<String> seeds) {
+        MurmurClient.Builder builder =
+                MurmurClient.builder().clientName("bench").callTimeout(Duration.ofSeconds(10));
+        seeds.forEach(builder::seed);
+        return builder.build();
+    }
+
+    public static List<String> addresses(LocalCluster cluster) {
+        List<String> addresses = new ArrayList<>();
+        for (int node = 0; node < cluster.size(); node++) {
+            addresses.add(cluster.address(node));
+        }
+        return addresses;
+    }
+}

@@ -1,0 +1,158 @@
+package io.murmur.node.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Origin;
+import io.murmur.security.Right;
+import io.murmur.security.SecretHash;
+import io.murmur.security.User;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class AuthorizationTest {
+
+    private static final User USER = new User(
+            "alice",
+            SecretHash.OfToken.of("token"),
+            Map.of("readable", Set.of(Right.READ), "writable", Set.of(Right.WRITE), "own", Set.of(Right.ADMIN)));
+
+    private static final ClientReply.Result FOUND = new ClientReply.Value(null, null, 1);
+    private static final ClientReply.Result FOUND_TOO = new ClientReply.Value(null, null, 2);
+
+    private static ClientReply.Result forbidden(String what, String cache) {
+        return new ClientReply.Failed(new Failure.Forbidden("user 'alice' may not " + what + " cache '" + cache + "'"));
+    }
+
+    private static Authorization get(String cache) {
+        return Authorization.of(new ClientRequest.Get(1, 1, 0, Key.of(cache, "key"), null), USER);
+    }
+
+    private static Authorization put(String cache) {
+        return Authorization.of(new ClientRequest.Put(1, 1, 0, Key.of(cache, "key"), new byte[0], 0, null), USER);
+    }
+
+    private static Authorization delete(String cache) {
+        return Authorization.of(new ClientRequest.Delete(1, 1, 0, Key.of(cache, "key"), null), USER);
+    }
+
+    @Test
+    void readingAndWritingAreRightsOfTheirOwn() {
+        assertThat(get("readable")).isEqualTo(Authorization.ALL);
+        assertThat(put("writable")).isEqualTo(Authorization.ALL);
+        assertThat(delete("writable")).isEqualTo(Authorization.ALL);
+        assertThat(get("own")).isEqualTo(Authorization.ALL);
+        assertThat(put("own")).isEqualTo(Authorization.ALL);
+
+        assertThat(get("writable"))
+                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("read", "writable"))));
+        assertThat(put("readable"))
+                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("write", "readable"))));
+        assertThat(delete("readable"))
+                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("write", "readable"))));
+        assertThat(get("another")).isInstanceOf(Authorization.Nothing.class);
+    }
+
+    @Test
+    void whoeverMakesOrDropsACacheAdministersIt() {
+        for (ClientRequest.ManageCache.Action action :
+                EnumSet.complementOf(EnumSet.of(ClientRequest.ManageCache.Action.LIST))) {
+            assertThat(Authorization.of(new ClientRequest.ManageCache(1, 1, 0, action, "own", List.of()), USER))
+                    .isEqualTo(Authorization.ALL);
+            assertThat(Authorization.of(new ClientRequest.ManageCache(1, 1, 0, action, "writable", List.of()), USER))
+                    .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
+        }
+    }
+
+    @Test
+    void everyUserMayListTheCaches() {
+        ClientRequest list =
+                new ClientRequest.ManageCache(1, 1, 0, ClientRequest.ManageCache.Action.LIST, "another", List.of());
+
+        assertThat(Authorization.of(list, USER)).isEqualTo(Authorization.ALL);
+    }
+
+    private static Authorization change(String cache, AtomicOperation operation) {
+        return Authorization.of(new ClientRequest.Change(1, 1, 0, Key.of(cache, "key"), operation), USER);
+    }
+
+    static Stream<AtomicOperation> operations() {
+        byte[] value = {1};
+        return Stream.of(
+                new AtomicOperation.PutIfAbsent(value, 0),
+                new AtomicOperation.Replace(value, 0),
+                new AtomicOperation.CompareAndSet(value, value, 0),
+                new AtomicOperation.CompareAndRemove(value),
+                new AtomicOperation.GetAndPut(value, 0),
+                new AtomicOperation.GetAndRemove(),
+                new AtomicOperation.Increment(1, 0));
+    }
+
+    @ParameterizedTest
+    @MethodSource("operations")
+    void anAtomicOperationWritesAndReadsTooWhenItTellsWhatIsThere(AtomicOperation operation) {
+        Authorization notRead = new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("read", "writable")));
+        boolean tells = !(operation instanceof AtomicOperation.Replace);
+
+        assertThat(change("own", operation)).isEqualTo(Authorization.ALL);
+        assertThat(change("readable", operation))
+                .isEqualTo(new Authorization.Nothing(new ClientReply.One(1, 0, forbidden("write", "readable"))));
+        assertThat(change("writable", operation)).isEqualTo(tells ? notRead : Authorization.ALL);
+    }
+
+    @Test
+    void theRingIsForEveryUser() {
+        assertThat(Authorization.of(new ClientRequest.GetRing(1, 1, 0), USER)).isEqualTo(Authorization.ALL);
+    }
+
+    @Test
+    void ofABatchEachKeyIsPermittedOnItsOwnAndAnsweredInItsPlace() {
+        Key first = Key.of("readable", "1");
+        Key second = Key.of("own", "2");
+        ClientRequest.GetAll all = new ClientRequest.GetAll(
+                7, 3, 9, List.of(Key.of("writable", "x"), first, Key.of("another", "y"), second), null);
+
+        Authorization.Some some = (Authorization.Some) Authorization.of(all, USER);
+
+        assertThat(some.request()).isEqualTo(new ClientRequest.GetAll(7, 3, 9, List.of(first, second), null));
+        assertThat(some.whole(new ClientReply.Many(7, 4, List.of(FOUND, FOUND_TOO))))
+                .isEqualTo(new ClientReply.Many(
+                        7, 4, List.of(forbidden("read", "writable"), FOUND, forbidden("read", "another"), FOUND_TOO)));
+    }
+
+    @Test
+    void ofABatchOfWritesOnlyWhatIsPermittedGoesOn() {
+        ClientRequest.Entry mine = new ClientRequest.Entry(Key.of("own", "1"), new byte[] {1});
+        ClientRequest.Entry others = new ClientRequest.Entry(Key.of("readable", "2"), new byte[] {2});
+        Origin origin = new Origin(new Version(1, new NodeId(1, 2)), 8, true);
+        ClientRequest.PutAll all = new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin);
+
+        Authorization.Some some = (Authorization.Some) Authorization.of(all, USER);
+
+        assertThat(some.request()).isEqualTo(new ClientRequest.PutAll(7, 3, 9, List.of(mine), 5, null, true, origin));
+    }
+
+    @Test
+    void aBatchOfWhichNothingIsPermittedIsAnsweredAtOnce() {
+        ClientRequest.GetAll all = new ClientRequest.GetAll(7, 3, 9, List.of(Key.of("a", "x"), Key.of("b", "y")), null);
+
+        assertThat(Authorization.of(all, USER))
+                .isEqualTo(new Authorization.Nothing(
+                        new ClientReply.Many(7, 0, List.of(forbidden("read", "a"), forbidden("read", "b")))));
+        assertThat(Authorization.of(new ClientRequest.GetAll(7, 3, 9, List.of(), null), USER))
+                .as("an empty one is answered as it always was")
+                .isEqualTo(Authorization.ALL);
+    }
+}
