@@ -46,6 +46,7 @@
     <module>core/security</module>
     <module>testing/fixtures</module>
     <module>redis/lua</module>
+    <module>redis/server</module>
     <module>client-java</module>
     <module>node</module>
     <module>integrations/test-support</module>
@@ -233,6 +234,11 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-fixtures</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-redis</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -65,7 +65,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-lua</artifactId>
+      <artifactId>murmur-redis</artifactId>
     </dependency>
     <!-- The command line speaks to a cluster as any client does. -->
     <dependency>

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.engine.EngineShard;
-import io.murmur.node.redis.RespServer;
+import io.murmur.redis.server.RespServer;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Slots;
 import io.murmur.node.config.ConfigurationException;
-import io.murmur.node.redis.Command;
+import io.murmur.redis.session.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

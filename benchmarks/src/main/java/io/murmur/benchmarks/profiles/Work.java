@@ -81,8 +81,8 @@ enum Work {
         if (method.isOf("io.murmur.protocol.wire.")
                 || method.isOf("io.murmur.cluster.wire.")
                 || method.isOf("io.murmur.transport.FrameDecoder")
-                || method.isOf("io.murmur.node.redis.RequestDecoder")
-                || method.isOf("io.murmur.node.redis.ReplyWriter")) {
+                || method.isOf("io.murmur.redis.resp.RequestDecoder")
+                || method.isOf("io.murmur.redis.resp.ReplyWriter")) {
             return CODEC;
         }
         if (method.isOf("io.murmur.node.redis.")) {

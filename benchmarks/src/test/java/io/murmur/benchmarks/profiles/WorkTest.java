@@ -48,8 +48,8 @@ class WorkTest {
     @ParameterizedTest
     @CsvSource({
         "io.murmur.protocol.wire.MessageCodec, CODEC",
-        "io.murmur.node.redis.RequestDecoder, CODEC",
-        "io.murmur.node.redis.command.StringCommands, COMMANDS",
+        "io.murmur.redis.resp.RequestDecoder, CODEC",
+        "io.murmur.redis.command.data.StringCommands, COMMANDS",
         "io.murmur.model.Key, SHARED_TYPES",
         "io.murmur.transport.FrameDecoder, CODEC",
         "io.murmur.transport.Outbox, TRANSPORT",

@@ -9,6 +9,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.node.memory.HeapShares;
+import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.murmur.node.config;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
 import java.nio.file.Path;
 import java.time.Duration;

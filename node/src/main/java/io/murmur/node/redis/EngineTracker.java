@@ -2,6 +2,7 @@ package io.murmur.node.redis;
 
 import io.murmur.engine.Engine;
 import io.murmur.quorum.ChangeTracker;
+import io.murmur.redis.pubsub.KeyTracking;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

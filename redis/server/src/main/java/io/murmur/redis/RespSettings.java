@@ -1,4 +1,4 @@
-package io.murmur.node.config;
+package io.murmur.redis;
 
 import io.murmur.model.CacheSettings;
 

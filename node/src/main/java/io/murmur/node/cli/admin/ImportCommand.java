@@ -2,10 +2,10 @@ package io.murmur.node.cli.admin;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.node.backup.EntryWriter;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.command.DumpedValue;
-import io.murmur.node.redis.dump.DumpException;
-import io.murmur.node.redis.dump.RdbFile;
+import io.murmur.redis.rdb.DumpException;
+import io.murmur.redis.rdb.RdbFile;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.value.DumpedValue;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.backend;
 
 import io.murmur.engine.KeyCount;
 import io.murmur.model.NodeId;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.command;
 
 /** Kinds of commands, as Redis' documentation and its access lists tell them apart. */
 public enum CommandFamily {

@@ -1,5 +1,6 @@
-package io.murmur.node.redis;
+package io.murmur.redis.command;
 
+import io.murmur.redis.session.Command;
 import java.util.List;
 
 /** Commands that belong together. */

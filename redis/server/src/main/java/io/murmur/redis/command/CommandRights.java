@@ -1,7 +1,12 @@
-package io.murmur.node.redis;
+package io.murmur.redis.command;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.server.RespServer;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
 import io.murmur.security.Right;
 import io.murmur.security.User;
 import java.util.List;

@@ -1,5 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.command;
 
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,6 +1,9 @@
-package io.murmur.node.redis;
+package io.murmur.redis.command;
 
 import io.murmur.model.Level;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.Levels;
 import org.jspecify.annotations.Nullable;
 
 /**

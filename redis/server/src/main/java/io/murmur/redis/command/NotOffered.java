@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.command;
 
 import java.util.HashMap;
 import java.util.List;

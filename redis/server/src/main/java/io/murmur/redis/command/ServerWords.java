@@ -1,10 +1,10 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.pubsub.KeyChange;
 import org.jspecify.annotations.Nullable;
 
 /**

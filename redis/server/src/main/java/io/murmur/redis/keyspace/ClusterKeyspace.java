@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
@@ -17,6 +17,12 @@ import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.GroupFunction;
 import io.murmur.quorum.KeysCall;
 import io.murmur.quorum.KeysOutcome;
+import io.murmur.redis.pubsub.KeyChange;
+import io.murmur.redis.pubsub.KeyNotices;
+import io.murmur.redis.resp.ClusterErrors;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +91,7 @@ final class ClusterKeyspace implements Keyspace {
     }
 
     /**
-     * As {@link io.murmur.node.redis.RespServer.Host#expect} has it.
+     * As {@link io.murmur.redis.server.RespServer.Host#expect} has it.
      *
      * @param cacheOf the name of the cache that a key is in
      */

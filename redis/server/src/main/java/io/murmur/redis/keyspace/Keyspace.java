@@ -1,9 +1,10 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
+import io.murmur.redis.session.CommandCall;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

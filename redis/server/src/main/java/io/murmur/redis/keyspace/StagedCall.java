@@ -1,10 +1,13 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.GroupFunction;
 import io.murmur.quorum.GroupFunction.Changed;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.LongWork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

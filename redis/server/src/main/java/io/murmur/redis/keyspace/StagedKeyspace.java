@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -6,6 +6,12 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
+import io.murmur.redis.monitor.InnerCommands;
+import io.murmur.redis.pubsub.KeyChange;
+import io.murmur.redis.pubsub.KeyNotices;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

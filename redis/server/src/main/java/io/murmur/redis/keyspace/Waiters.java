@@ -1,6 +1,7 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.model.Key;
+import io.murmur.redis.command.CommandFamily;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
-import io.murmur.node.redis.ClientSession;
+import io.murmur.redis.session.ClientSession;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.ResolvedCommand;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.concurrent.TimeUnit;
 
 /** Watch over the commands of a node's clients. What nobody wants to know of a command costs it a comparison. From any thread. */

@@ -1,8 +1,8 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.murmur.model.Slots;
-import io.murmur.node.redis.ResolvedCommand;
+import io.murmur.redis.session.ResolvedCommand;
 import java.lang.management.ManagementFactory;
 import java.util.BitSet;
 import java.util.List;

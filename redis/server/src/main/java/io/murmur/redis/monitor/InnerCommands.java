@@ -1,6 +1,10 @@
-package io.murmur.node.redis;
+package io.murmur.redis.monitor;
 
-import io.murmur.node.redis.watch.CommandWatch;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,9 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.ResolvedCommand;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.ResolvedCommand;
 import java.time.Instant;
 import java.util.List;
 import java.util.Queue;

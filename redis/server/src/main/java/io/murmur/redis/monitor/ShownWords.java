@@ -1,9 +1,9 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.ResolvedCommand;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

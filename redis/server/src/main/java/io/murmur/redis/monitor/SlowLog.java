@@ -1,8 +1,8 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.node.redis.ClientSession;
+import io.murmur.redis.session.ClientSession;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

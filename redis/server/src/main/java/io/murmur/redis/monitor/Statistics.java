@@ -1,8 +1,7 @@
-package io.murmur.node.redis;
+package io.murmur.redis.monitor;
 
-import io.murmur.node.redis.watch.CommandTimes;
-import io.murmur.node.redis.watch.CommandWatch;
-import io.murmur.node.redis.watch.Throughput;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.session.Command;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,9 +1,12 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
-import io.murmur.node.redis.command.Glob;
+import io.murmur.redis.resp.Glob;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Subscriptions;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

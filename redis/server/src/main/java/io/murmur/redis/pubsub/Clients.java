@@ -1,5 +1,7 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
+import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientSession;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;

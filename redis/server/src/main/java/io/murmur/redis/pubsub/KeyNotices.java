@@ -1,9 +1,11 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.KeyEvent;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.CommandCall;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

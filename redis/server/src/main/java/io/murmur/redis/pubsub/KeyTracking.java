@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -7,6 +7,10 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.ChangeTracker;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.redis.session.Tracking;
 import io.murmur.security.Right;
 import io.murmur.security.User;
 import java.util.ArrayList;

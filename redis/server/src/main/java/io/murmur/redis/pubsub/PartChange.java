@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 /**
  * Difference that a command has made to a field of a hash, or to a member of a set.

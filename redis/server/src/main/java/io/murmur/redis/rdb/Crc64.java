@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Checksum at the end of dump files and payloads: CRC-64 with the polynomial of D. Jones, reflected, from 0. */
 final class Crc64 {

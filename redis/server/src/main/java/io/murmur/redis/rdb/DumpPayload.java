@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

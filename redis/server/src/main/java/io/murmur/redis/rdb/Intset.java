@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Packed encoding of Redis for small sets of numbers, all of one size. */
 final class Intset {

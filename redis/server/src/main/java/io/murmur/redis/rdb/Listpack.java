@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Packed encoding of Redis 7 and Valkey for small collections: strings and numbers, each with its length behind it. */
 final class Listpack {

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Decompression of LZF, by which Redis makes long strings shorter. */
 final class Lzf {

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

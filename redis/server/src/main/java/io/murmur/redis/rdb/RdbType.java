@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Numbers of types in front of values: what a value is, and how it is written. */
 final class RdbType {

@@ -1,10 +1,10 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.node.redis.dump.RedisValue.Field;
-import io.murmur.node.redis.dump.RedisValue.Member;
-import io.murmur.node.redis.dump.RedisValue.ScoredMember;
+import io.murmur.redis.rdb.RedisValue.Field;
+import io.murmur.redis.rdb.RedisValue.Member;
+import io.murmur.redis.rdb.RedisValue.ScoredMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
-import io.murmur.node.redis.dump.RedisValue.Field;
-import io.murmur.node.redis.dump.RedisValue.Member;
-import io.murmur.node.redis.dump.RedisValue.ScoredMember;
+import io.murmur.redis.rdb.RedisValue.Field;
+import io.murmur.redis.rdb.RedisValue.Member;
+import io.murmur.redis.rdb.RedisValue.ScoredMember;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Packed encoding of Redis up to 6.2 for small collections: strings and numbers, each with the length of the one before it in front. */
 final class Ziplist {

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.dump;
+package io.murmur.redis.rdb;
 
 /** Packed encoding of Redis up to 2.4 for small hashes: fields and values, each behind its length. */
 final class Zipmap {

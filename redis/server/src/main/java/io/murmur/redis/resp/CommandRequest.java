@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.resp;
 
 import com.google.common.base.Ascii;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,4 @@
-package io.murmur.node.redis.command;
-
-import io.murmur.node.redis.CommandRefusal;
+package io.murmur.redis.resp;
 
 /**
  * A pattern over keys, as Redis matches them, byte by byte: {@code *}, {@code ?}, {@code [abc]}, {@code [^a-z]}, and a backslash before

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.resp;
 
 /** Input that is no RESP; the message is what is answered behind {@code ERR Protocol error: }, and then the connection is closed. */
 final class ProtocolException extends Exception {

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.resp;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.resp;
 
 /** Errors about who somebody is, in the words of Redis, since clients read them. */
 public final class SessionErrors {

@@ -1,20 +1,20 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.ScriptTimeoutException;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyPlaces;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.StagedKeyspace;
-import io.murmur.node.redis.command.Glob;
-import io.murmur.node.redis.dump.DumpException;
-import io.murmur.node.redis.dump.LibraryPayload;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.rdb.DumpException;
+import io.murmur.redis.rdb.LibraryPayload;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Glob;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPlaces;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import java.time.Duration;
 

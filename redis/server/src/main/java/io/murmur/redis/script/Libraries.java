@@ -1,8 +1,8 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
-import io.murmur.node.redis.CommandRefusal;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,6 +1,6 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
-import io.murmur.node.redis.CommandRefusal;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,10 +1,10 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

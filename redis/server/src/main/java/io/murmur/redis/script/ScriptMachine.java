@@ -1,13 +1,13 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
 import io.murmur.lua.ScriptTimeoutException;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

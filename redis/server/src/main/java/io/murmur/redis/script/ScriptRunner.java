@@ -1,17 +1,17 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import io.murmur.lua.ScriptTimeoutException;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyPlaces;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.ResolvedCommand;
-import io.murmur.node.redis.StagedKeyspace;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.List;
 
 /** Runner of scripts and functions, which work on keys of one slot: all that one does takes effect together or not at all. */

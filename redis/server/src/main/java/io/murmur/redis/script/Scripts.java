@@ -1,13 +1,13 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.Keyspace;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

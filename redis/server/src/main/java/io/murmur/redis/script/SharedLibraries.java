@@ -1,15 +1,15 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.ring.Caches;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Levels;
-import io.murmur.node.redis.StagedKeyspace;
 import io.murmur.quorum.ChangeFunction;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;

@@ -1,10 +1,10 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.murmur.model.Key;
-import io.murmur.node.redis.StagedKeyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 

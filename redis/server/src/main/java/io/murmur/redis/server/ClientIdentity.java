@@ -1,5 +1,6 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
+import io.murmur.redis.session.ClientSession;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.netty.channel.Channel;

@@ -1,6 +1,11 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
-import io.murmur.node.redis.watch.CommandWatch;
+import io.murmur.redis.monitor.CommandWatch;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.ResolvedCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,9 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,17 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.command.CommandRights;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.LevelWords;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.SessionErrors;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;

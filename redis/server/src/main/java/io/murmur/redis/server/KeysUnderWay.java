@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;

@@ -1,5 +1,7 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

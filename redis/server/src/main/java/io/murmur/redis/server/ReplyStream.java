@@ -1,5 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.transport.LongWrite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,6 +1,15 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.ProtocolException;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.RequestStream;
+import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.security.TlsEntrance;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;

@@ -1,7 +1,18 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.pubsub.KeyTracking;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.resp.RequestDecoder;
+import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Transaction;
 import io.murmur.security.Listening;
 import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollServerSocketChannel;

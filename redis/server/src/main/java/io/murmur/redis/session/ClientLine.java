@@ -1,5 +1,6 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
+import io.murmur.redis.pubsub.Channels;
 import io.murmur.security.User;
 
 /**

@@ -1,10 +1,14 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.ChangeTracker;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.Slots;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.Reply;
 import io.murmur.security.Right;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

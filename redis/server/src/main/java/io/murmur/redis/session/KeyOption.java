@@ -1,5 +1,6 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
+import io.murmur.redis.resp.CommandRequest;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

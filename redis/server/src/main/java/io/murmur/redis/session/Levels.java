@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.Level;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,6 +1,11 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.monitor.InnerCommands;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,6 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
-import io.murmur.node.redis.Channels.Kind;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.Channels.Kind;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;

@@ -1,10 +1,11 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.redis.pubsub.KeyTracking;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;

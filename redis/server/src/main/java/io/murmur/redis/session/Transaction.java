@@ -1,8 +1,10 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.Reply;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;

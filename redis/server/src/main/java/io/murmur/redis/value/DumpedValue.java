@@ -1,9 +1,9 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.dump.RedisValue;
+import io.murmur.redis.rdb.RedisValue;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

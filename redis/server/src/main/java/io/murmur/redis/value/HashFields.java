@@ -1,4 +1,4 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
@@ -30,7 +30,7 @@ final class HashFields extends TimedParts<HashFields.Field> {
         return hash;
     }
 
-    /** @throws io.murmur.node.redis.CommandRefusal when a key holds something else */
+    /** @throws io.murmur.redis.resp.CommandRefusal when a key holds something else */
     static void checkKind(Cell.@Nullable Live cell) {
         content(cell, TaggedValue.Kind.HASH);
     }

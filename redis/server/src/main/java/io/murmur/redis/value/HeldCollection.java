@@ -1,11 +1,11 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.PartChange;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.redis.pubsub.PartChange;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

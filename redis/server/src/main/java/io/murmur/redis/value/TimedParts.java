@@ -1,7 +1,7 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.PartChange;
+import io.murmur.redis.pubsub.PartChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.value;
 
 import java.util.Arrays;
 

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

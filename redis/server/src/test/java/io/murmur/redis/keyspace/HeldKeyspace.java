@@ -1,10 +1,12 @@
-package io.murmur.node.redis;
+package io.murmur.redis.keyspace;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.quorum.ChangeFunction;
+import io.murmur.redis.pubsub.KeyNotices;
+import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;

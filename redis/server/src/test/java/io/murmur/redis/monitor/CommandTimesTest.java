@@ -1,4 +1,4 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,17 +1,17 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyPlaces;
-import io.murmur.node.redis.Levels;
-import io.murmur.node.redis.NoLine;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.ResolvedCommand;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.ResolvedCommand;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Instant;
 import java.util.ArrayList;

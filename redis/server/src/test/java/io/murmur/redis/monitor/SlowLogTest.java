@@ -1,11 +1,11 @@
-package io.murmur.node.redis.watch;
+package io.murmur.redis.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.NoLine;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.NoLine;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Collections;
 import java.util.List;

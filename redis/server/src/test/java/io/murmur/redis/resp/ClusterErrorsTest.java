@@ -1,9 +1,13 @@
-package io.murmur.node.redis;
+package io.murmur.redis.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.protocol.Failure;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.NoLine;
 import io.netty.channel.DefaultEventLoop;
 import org.junit.jupiter.api.Test;
 

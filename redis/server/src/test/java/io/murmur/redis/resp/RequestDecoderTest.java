@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.resp;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,11 +1,12 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.command.data.CommandLine;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;

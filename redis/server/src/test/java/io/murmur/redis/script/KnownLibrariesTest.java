@@ -1,8 +1,8 @@
-package io.murmur.node.redis.script;
+package io.murmur.redis.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.script.KnownLibraries.Times;
+import io.murmur.redis.script.KnownLibraries.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

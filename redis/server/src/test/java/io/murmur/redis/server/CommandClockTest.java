@@ -1,10 +1,22 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.node.redis.watch.CommandWatch;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.monitor.CommandWatch;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.ResolvedCommand;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +9,19 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
 import io.murmur.node.SecurityFiles;
 import io.murmur.quorum.ChangeTracker;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.KeyTracking;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPlaces;
 import io.murmur.security.Security;
 import io.murmur.transport.ByteBudget;
 import io.netty.buffer.ByteBuf;

@@ -1,8 +1,11 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.util.List;

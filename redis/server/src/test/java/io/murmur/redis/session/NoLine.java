@@ -1,6 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
 import org.jspecify.annotations.Nullable;
 

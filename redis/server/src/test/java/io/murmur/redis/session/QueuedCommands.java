@@ -1,5 +1,7 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.util.function.Consumer;
 
 /** What a connection does with commands between MULTI and EXEC. */

@@ -1,8 +1,8 @@
-package io.murmur.node.redis;
+package io.murmur.redis.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.Channels.Kind;
+import io.murmur.redis.pubsub.Channels.Kind;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {

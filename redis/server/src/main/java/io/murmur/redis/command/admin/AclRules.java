@@ -1,8 +1,8 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.CommandRights;
-import io.murmur.node.redis.Commands;
+import io.murmur.redis.command.CommandRights;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.session.Command;
 import io.murmur.security.Right;
 import io.murmur.security.User;
 

@@ -1,9 +1,10 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import io.murmur.engine.KeyCount;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
 import io.murmur.quorum.CacheUse;
+import io.murmur.redis.backend.CacheCounts;
 import io.murmur.security.Right;
 import io.murmur.security.User;
 import java.util.List;

@@ -1,9 +1,9 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.Commands;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,10 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
-import io.murmur.node.redis.Clients;
+import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.pubsub.Clients;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,6 +1,7 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import io.murmur.quorum.CacheUse;
+import io.murmur.redis.backend.CacheCounts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,14 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.node.redis.Channels.Kind;
-import io.murmur.node.redis.ClientLine;
-import io.murmur.node.redis.Clients;
-import io.murmur.node.redis.Statistics;
-import io.murmur.node.redis.watch.CommandTimes;
-import io.murmur.node.redis.watch.Throughput;
+import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.monitor.CommandTimes;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.monitor.Throughput;
+import io.murmur.redis.pubsub.Channels.Kind;
+import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.session.ClientLine;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.Collection;

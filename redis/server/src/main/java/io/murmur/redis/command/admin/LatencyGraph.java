@@ -1,7 +1,7 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
-import io.murmur.node.redis.watch.LatencyMonitor.Series;
-import io.murmur.node.redis.watch.LatencyMonitor.Spike;
+import io.murmur.redis.monitor.LatencyMonitor.Series;
+import io.murmur.redis.monitor.LatencyMonitor.Spike;
 import java.util.List;
 
 /** Drawing of spikes as Redis has it: a column for each, four lines high, with its age written downwards below. */

@@ -1,10 +1,10 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import com.google.common.math.LongMath;
 import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
-import io.murmur.node.redis.CommandRefusal;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.Statistics;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.Supplier;
 

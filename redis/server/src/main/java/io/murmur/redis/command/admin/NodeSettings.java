@@ -1,9 +1,9 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyTracking;
-import io.murmur.node.redis.watch.CommandWatch;
+import io.murmur.redis.monitor.CommandWatch;
+import io.murmur.redis.pubsub.KeyTracking;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;

@@ -1,11 +1,12 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.cluster;
 
 import com.google.common.hash.Hashing;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
-import io.murmur.node.redis.server.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.backend.RedisTopology.Place;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;

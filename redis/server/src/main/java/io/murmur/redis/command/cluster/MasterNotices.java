@@ -1,13 +1,14 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.NodeId;
-import io.murmur.node.redis.Channels;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Clients;
-import io.murmur.node.redis.server.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.backend.RedisTopology.Place;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.session.ClientSession;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,15 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.cluster;
 
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.server.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.backend.RedisTopology.Place;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

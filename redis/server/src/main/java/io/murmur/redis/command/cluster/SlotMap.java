@@ -1,9 +1,10 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.cluster;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

@@ -1,6 +1,6 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.cluster;
 
-import io.murmur.node.redis.server.RedisTopology.Place;
+import io.murmur.redis.backend.RedisTopology.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,12 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.connection;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Level;
 import io.murmur.model.ring.Caches;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.LevelWords;
-import io.murmur.node.redis.Levels;
+import io.murmur.redis.command.LevelWords;
+import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.session.Levels;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,17 +1,18 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.connection;
 
 import io.murmur.model.Level;
 import io.murmur.model.ring.Caches;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.LevelWords;
-import io.murmur.node.redis.Levels;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.LevelWords;
+import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

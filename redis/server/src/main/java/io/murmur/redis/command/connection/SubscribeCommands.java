@@ -1,19 +1,20 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.connection;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
-import io.murmur.node.redis.Channels;
-import io.murmur.node.redis.Channels.Kind;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.Subscriptions;
-import io.murmur.node.redis.command.Glob;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.Channels.Kind;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Glob;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

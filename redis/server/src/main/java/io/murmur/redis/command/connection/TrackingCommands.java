@@ -1,16 +1,17 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.connection;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.node.redis.Clients;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyPlaces;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.Tracking;
-import io.murmur.node.redis.Tracking.Choice;
+import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.session.Tracking;
+import io.murmur.redis.session.Tracking.Choice;
 import io.murmur.security.Right;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,16 +1,17 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.connection;
 
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.SessionErrors;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.ServerWords;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.SessionErrors;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,5 @@
-/** MULTI, EXEC and WATCH: {@link io.murmur.node.redis.transaction.TransactionCommands}. */
+/** MULTI, EXEC and WATCH: {@link io.murmur.redis.command.connection.TransactionCommands}. */
 @NullMarked
-package io.murmur.node.redis.transaction;
+package io.murmur.redis.command.connection;
 
 import org.jspecify.annotations.NullMarked;

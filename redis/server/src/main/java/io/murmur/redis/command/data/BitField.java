@@ -1,14 +1,14 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
-import static io.murmur.node.redis.command.StringChanges.bytes;
-import static io.murmur.node.redis.command.StringChanges.rewritten;
+import static io.murmur.redis.command.data.StringChanges.bytes;
+import static io.murmur.redis.command.data.StringChanges.rewritten;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;

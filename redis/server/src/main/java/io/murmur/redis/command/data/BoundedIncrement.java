@@ -1,13 +1,13 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;

@@ -1,14 +1,15 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.PartChange;
-import io.murmur.node.redis.PartsAnswer;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.StagedKeyspace;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.pubsub.PartChange;
+import io.murmur.redis.pubsub.PartsAnswer;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.value.HeldCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,7 +28,7 @@ final class CollectionKeys<C extends HeldCollection> {
         /**
          * Returns a copy of what a key holds, empty when there is nothing.
          *
-         * @throws io.murmur.node.redis.CommandRefusal when it is something else
+         * @throws io.murmur.redis.resp.CommandRefusal when it is something else
          */
         C of(Cell.@Nullable Live cell, long nowMillis);
     }

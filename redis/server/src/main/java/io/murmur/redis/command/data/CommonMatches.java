@@ -1,6 +1,6 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.CommandRefusal;
+import io.murmur.redis.resp.CommandRefusal;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import io.murmur.node.redis.CommandRefusal;
+import io.murmur.redis.resp.CommandRefusal;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,9 +1,9 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Waiters;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Waiters;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

@@ -1,9 +1,10 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.model.Cell;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.value.HeldCollection;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,21 +1,22 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyPlaces;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.dump.DumpException;
-import io.murmur.node.redis.dump.DumpPayload;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.rdb.DumpException;
+import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.value.DumpedValue;
 import java.util.List;
 
 /** DUMP and RESTORE: keys on their way from one server to another, in the form that Redis gives them. */

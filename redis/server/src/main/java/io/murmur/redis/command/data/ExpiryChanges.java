@@ -1,12 +1,14 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
-import static io.murmur.node.redis.command.StringChanges.put;
+import static io.murmur.redis.command.data.StringChanges.put;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.node.redis.Reply;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.value.HashFields;
+import io.murmur.redis.value.MemberSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,18 +1,20 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandFamily;
-import io.murmur.node.redis.CommandGroup;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.KeyPlaces;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.PartChange;
-import io.murmur.node.redis.PartsAnswer;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.pubsub.PartChange;
+import io.murmur.redis.pubsub.PartsAnswer;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.value.HashFields;
+import io.murmur.redis.value.Word;
 import java.util.List;
 
 /** HIMPORT: writes many hashes with the same fields, whose names a connection says once. */

@@ -1,15 +1,17 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.Command;
-import io.murmur.node.redis.Command.Flag;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.command.ExpiryChanges.Condition;
-import io.murmur.node.redis.command.ExpiryChanges.Form;
+import io.murmur.redis.command.data.ExpiryChanges.Condition;
+import io.murmur.redis.command.data.ExpiryChanges.Form;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.value.TimedParts;
+import io.murmur.redis.value.Word;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;

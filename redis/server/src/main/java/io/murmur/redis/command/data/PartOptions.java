@@ -1,8 +1,10 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.value.TimedParts;
+import io.murmur.redis.value.Word;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,10 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.command.ScoredMembers.Scored;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.value.ScoredMembers.Scored;
+import io.murmur.redis.value.Word;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;

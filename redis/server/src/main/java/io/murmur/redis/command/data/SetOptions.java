@@ -1,7 +1,7 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,8 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
-import io.murmur.node.redis.CommandRefusal;
-import io.murmur.node.redis.CommandRequest;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.value.Word;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

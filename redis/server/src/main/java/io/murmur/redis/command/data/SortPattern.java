@@ -1,10 +1,12 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TaggedValue;
+import io.murmur.redis.value.HashFields;
+import io.murmur.redis.value.Word;
 import org.jspecify.annotations.Nullable;
 
 /**

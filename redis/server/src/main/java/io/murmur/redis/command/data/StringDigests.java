@@ -1,9 +1,9 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.dynatrace.hash4j.hashing.Hashing;
-import io.murmur.node.redis.CommandRefusal;
+import io.murmur.redis.resp.CommandRefusal;
 
 /** Digests of strings as DIGEST tells them: XXH3 of 64 bits, in 16 hexadecimal digits. */
 final class StringDigests {

@@ -1,10 +1,10 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.Keyspace;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,9 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.quorum.CacheUse;
+import io.murmur.redis.backend.CacheCounts;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.watch.LatencyMonitor.Series;
-import io.murmur.node.redis.watch.LatencyMonitor.Spike;
+import io.murmur.redis.monitor.LatencyMonitor.Series;
+import io.murmur.redis.monitor.LatencyMonitor.Spike;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

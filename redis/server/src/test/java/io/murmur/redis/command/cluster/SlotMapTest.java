@@ -1,4 +1,4 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,9 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.redis.command.data.CommandLine;
+import io.murmur.redis.command.data.Transcript;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

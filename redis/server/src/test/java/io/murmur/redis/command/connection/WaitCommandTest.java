@@ -1,4 +1,4 @@
-package io.murmur.node.redis.server;
+package io.murmur.redis.command.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,12 +6,12 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.node.redis.ClientSession;
-import io.murmur.node.redis.CommandCall;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Levels;
-import io.murmur.node.redis.NoLine;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.NoLine;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

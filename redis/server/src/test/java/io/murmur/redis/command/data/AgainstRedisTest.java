@@ -1,4 +1,4 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.redis.CommandRequest;
+import io.murmur.redis.resp.CommandRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

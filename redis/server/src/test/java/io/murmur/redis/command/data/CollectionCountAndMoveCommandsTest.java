@@ -1,9 +1,9 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import org.junit.jupiter.api.Test;
 
 /** Commands and options that Redis has had since 8.8, by the examples of its documentation. */
-final class LaterCollectionCommandsTest {
+final class CollectionCountAndMoveCommandsTest {
 
     private final Transcript transcript = new Transcript();
 

@@ -1,8 +1,8 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import org.junit.jupiter.api.Test;
 
-final class LaterStringCommandsTest {
+final class ConditionalStringCommandsTest {
 
     private final Transcript transcript = new Transcript();
 

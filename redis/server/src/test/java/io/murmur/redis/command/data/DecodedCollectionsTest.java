@@ -1,4 +1,4 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.redis.value.HashFields;
+import io.murmur.redis.value.Word;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

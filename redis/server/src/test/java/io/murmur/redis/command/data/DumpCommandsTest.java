@@ -1,13 +1,13 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
-import io.murmur.node.redis.dump.DumpPayload;
-import io.murmur.node.redis.dump.RedisValue;
-import io.murmur.node.redis.dump.WrittenPayload;
+import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.rdb.RedisValue;
+import io.murmur.redis.rdb.WrittenPayload;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,11 +1,11 @@
-package io.murmur.node.redis.command;
+package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Slots;
-import io.murmur.node.redis.CommandRequest;
-import io.murmur.node.redis.Reply;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
