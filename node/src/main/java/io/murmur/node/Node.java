@@ -17,6 +17,10 @@ import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.pages.NodePages;
 import io.murmur.node.memory.HeapShares;
+import io.murmur.node.redis.ChangeAdapter;
+import io.murmur.node.redis.ClusterAdapter;
+import io.murmur.node.redis.DataAdapter;
+import io.murmur.node.redis.FactsAdapter;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -25,6 +29,7 @@ import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.redis.RespPort;
 import io.murmur.redis.RespSettings;
+import io.murmur.redis.backend.Backend;
 import io.murmur.security.Security;
 import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
@@ -185,9 +190,9 @@ public final class Node implements AutoCloseable {
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
             server.listen(acceptor, loops, new ClientRequests(engine, cacheAdmin, this::hear, this::answered));
             RespSettings respSettings = configuration.resp();
-            this.resp = respSettings == null ? null : new RespPort(this, respSettings, engine, requestBytes);
-            if (resp != null) {
-                resp.listen(acceptor, loops);
+            this.resp = respSettings == null ? null : new RespPort(respSettings, redisBackend(), security, requestBytes, server::channels);
+            if (resp != null && respSettings != null) {
+                listenForRedisClients(resp, respSettings.port());
             }
             if (security != null) {
                 security.start(() -> {
@@ -208,6 +213,30 @@ public final class Node implements AutoCloseable {
     /** The index of the shard that a slot belongs to. */
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
+    }
+
+    private Backend redisBackend() {
+        return new Backend(
+                new DataAdapter(engine, clock, this::shardOfSlot),
+                new ChangeAdapter(engine),
+                new ClusterAdapter(self, engine, control, shardLinks, cacheAdmin, this::isStopping),
+                new FactsAdapter(
+                        FactsAdapter.profile(self, configuration),
+                        clock,
+                        caches,
+                        engine,
+                        () -> readiness().isThere(),
+                        this::respPort));
+    }
+
+    private void listenForRedisClients(RespPort redis, int port) throws IOException {
+        shards().forEach(shard -> shard.loop().execute(() -> shard.quorum().expiries().tell(redis::expired)));
+        redis.listen(
+                acceptor,
+                loops,
+                bootstrap -> Server.bind(bootstrap, configuration.host(), port, "resp.port"),
+                httpLoop(),
+                pageThread);
     }
 
     private ExecutorService threads(int count, String role) {
@@ -293,7 +322,7 @@ public final class Node implements AutoCloseable {
 
     private void hear(Publication said) {
         if (resp != null) {
-            resp.channels().tell(said);
+            resp.received(said);
         }
     }
 

@@ -13,7 +13,7 @@ import io.murmur.gossip.LivenessState;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
-import io.murmur.redis.RespPort;
+import io.murmur.node.redis.ClusterAdapter;
 import io.murmur.redis.backend.RedisTopology;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,7 @@ class RespPortTest {
         Ring ring = new Ring(1, 1, 2, List.of(self, inTheRing), List.of(List.of(SELF, MOVED)));
         List<EndpointView> endpoints = List.of(heard(self, LivenessState.ALIVE), heard(heard, standing));
         ClusterView view = new ClusterView(ring, endpoints, Duration.ofMinutes(1), null, null);
-        RedisTopology topology = RespPort.topology(view, SELF);
+        RedisTopology topology = ClusterAdapter.topology(view, SELF);
         return Objects.requireNonNull(topology.places().get(MOVED)).isAlive();
     }
 

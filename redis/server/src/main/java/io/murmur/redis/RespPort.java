@@ -2,34 +2,17 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.Publication;
-import io.murmur.engine.ClusterView;
-import io.murmur.engine.Engine;
-import io.murmur.engine.EngineShard;
-import io.murmur.engine.KeyCount;
-import io.murmur.engine.KeyReplicas;
-import io.murmur.gossip.EndpointView;
-import io.murmur.gossip.LivenessState;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
-import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.Member;
-import io.murmur.model.ring.Ring;
-import io.murmur.node.Control;
-import io.murmur.node.Node;
-import io.murmur.node.Server;
-import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.redis.EngineTracker;
-import io.murmur.node.redis.HeldKeys;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.CacheUse;
+import io.murmur.redis.backend.Backend;
+import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.backend.NodeFacts;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
@@ -61,39 +44,45 @@ import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.ClientWrites;
 import io.murmur.redis.pubsub.KeyNotices;
-import io.murmur.redis.pubsub.KeyTracking;
 import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.server.Pauses;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.storage.StoreCounters;
+import io.murmur.security.Security;
 import io.murmur.transport.ByteBudget;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The port for Redis clients, put together: its commands, and what they ask of this node. */
-public final class RespPort implements RespServer.Host, NodeFacts {
+/**
+ * The Redis server of one node: assembles the commands and the network server on top of a {@link Backend}.
+ *
+ * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it. In between
+ * it reports the events that Redis clients can subscribe to: {@link #received}, {@link #answered} and {@link #expired}.
+ * Thread-safe.
+ */
+public final class RespPort implements RespServer.Host {
 
-    /** So often is looked whether a node that clients are at is gone. */
+    /** Interval between checks for failed nodes, expired tracked keys and throughput. */
     private static final long LOOK_MILLIS = CommandWatch.TURN_MILLIS;
 
-    private final Node node;
     private final RespSettings settings;
-    private final Engine engine;
+    private final Backend backend;
+    private final NodeFacts node;
     private final ScriptCommands scripts;
     private final Commands commands;
     private final Statistics statistics;
@@ -107,83 +96,74 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     /** What was known of the cluster when it was looked last and nearly all nodes served. */
     private volatile @Nullable RedisTopology seen;
 
-    /** @param requestBytes room for long requests, which the node's other port has a part in */
-    public RespPort(Node node, RespSettings settings, Engine engine, ByteBudget requestBytes) {
-        this.node = node;
+    /**
+     * @param security null if security is off
+     * @param requestBytes the memory budget for long requests, shared with the node's other ports
+     * @param otherSockets the open connections to the node's cluster port, which {@link SocketKeeper} holds as well
+     */
+    public RespPort(
+            RespSettings settings,
+            Backend backend,
+            @Nullable Security security,
+            ByteBudget requestBytes,
+            Supplier<Collection<Channel>> otherSockets) {
         this.settings = settings;
-        this.engine = engine;
-        NodeConfiguration configuration = node.configuration();
-        this.channels = new Channels(this::tellOthers);
+        this.backend = backend;
+        this.node = backend.node();
+        this.channels = new Channels(backend.cluster()::broadcast);
         this.notices = new KeyNotices(channels::publish);
-        this.keyspace = new ClusterKeyspace(
-                engine,
-                node.clock(),
-                configuration.readTimeout(),
-                configuration.writeTimeout(),
-                configuration.limits().maxKeyBytes(),
-                () -> Objects.requireNonNull(node.ringIfFormed()),
-                notices);
-        node.shards()
-                .forEach(shard ->
-                        shard.loop().execute(() -> shard.quorum().expiries().tell(this::expired)));
+        this.keyspace = new ClusterKeyspace(backend.data(), node, notices);
         Keyspace keys = new CallKeyspace(keyspace);
         this.scripts = new ScriptCommands(keys);
-        this.commands = new Commands(groups(keys));
+        this.commands = new Commands(groups(keys, security));
         this.statistics = new Statistics(commands);
-        statistics.watch().slowMicros(configuration.slowRequestThreshold().toMillis() * 1000);
+        statistics.watch().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
-                this, commands, statistics, node.security(), settings.maxConnections(), requestBytes, new Pauses());
-        engine.withChangeTracker(tracker -> tracker.listen(server.tracking()));
-        this.masterNotices = new MasterNotices(this::topology, server, this::wallMillis);
+                this, commands, statistics, security, settings.maxConnections(), requestBytes, new Pauses());
+        backend.changes().listen(server.tracking());
+        this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::wallMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.isOfUse()
-                ? new SocketKeeper(server::listening, () -> node.server().channels())
+                ? new SocketKeeper(server::listening, otherSockets)
                 : null;
         node.caches().onChanged(this::cachesChanged);
     }
 
-    private List<CommandGroup> groups(Keyspace keys) {
+    private List<CommandGroup> groups(Keyspace keys, @Nullable Security security) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
         List<CommandGroup> groups = List.of(
-                new ConnectionCommands(node.caches(), node.security(), this::channels),
+                new ConnectionCommands(node.caches(), security, this::channels, this::statistics),
                 new ClientCommands(port::get),
-                new ServerCommands(this, port::get, this::statistics, node.cacheAdmin()),
-                new MemoryCommands(keys, this, port::get),
+                new ServerCommands(node, port::get, this::statistics, backend.cluster()),
+                new MemoryCommands(keys, node, port::get),
                 new SlowLogCommands(this::statistics),
                 new LatencyCommands(this::statistics),
                 new MonitorCommand(this::statistics),
                 new HotKeysCommands(this::statistics),
                 new CommandPages(this::commands),
-                new AclCommands(this::commands, this::statistics, this, node.security()),
-                new ClusterCommands(
-                        this::topology,
-                        (cache, slot, each) -> HeldKeys.ofSlot(node, cache, slot, each),
-                        node.security() != null),
-                new SentinelCommands(this::toldTopology, this::wallMillis),
+                new AclCommands(this::commands, this::statistics, this, security),
+                new ClusterCommands(backend.cluster()::topology, backend.data()::visitLocalKeys, security != null),
+                new SentinelCommands(this::toldTopology, node.clock()::wallMillis),
                 new SubscribeCommands(this::channels),
                 new MurmurCommands(node.caches()),
                 new WaitCommand(this::holders),
                 new TransactionCommands(keys),
                 scripts);
         List<CommandGroup> all = new ArrayList<>(groups);
-        all.addAll(DataCommands.of(keys, maxValueBytes(), keyspace.waiters(), new Random()));
+        all.addAll(DataCommands.of(keys, maxValueBytes(), keyspace.waiters(), this::accessCount, new Random()));
         return all;
     }
 
-    /** A node without a ring knows no others. */
-    private void tellOthers(Publication said) {
-        Ring ring = node.ringIfFormed();
-        if (ring != null) {
-            node.shardLinks()
-                    .send(
-                            ring.participants().stream()
-                                    .map(Member::id)
-                                    .filter(member -> !member.equals(node.self()))
-                                    .toList(),
-                            said);
-        }
+    private long accessCount(byte[] key) {
+        return statistics.watch().hotKeys().calls(key);
     }
 
-    private void expired(Key key) {
+    /** Delivers a message that was published on another node to this node's subscribers. */
+    public void received(Publication message) {
+        channels.tell(message);
+    }
+
+    /** Publishes the keyspace notification for a key that has expired. */
+    public void expired(Key key) {
         notices.expired(listeners(key), key.bytes(), events(key));
     }
 
@@ -212,14 +192,22 @@ public final class RespPort implements RespServer.Host, NodeFacts {
         return server;
     }
 
-    /** Listens, and tells clients from now on which nodes are gone. */
-    public void listen(EventLoopGroup acceptor, EventLoopGroup loops) throws IOException {
-        server.listen(
-                acceptor,
-                loops,
-                keeper == null ? ignored -> {} : keeper::add,
-                bootstrap -> Server.bind(bootstrap, node.configuration().host(), settings.port(), "resp.port"));
-        node.httpLoop().scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    /**
+     * Opens the port and starts the periodic checks.
+     *
+     * @param loops the event loops that serve the connections
+     * @param timer runs the periodic checks, which are short
+     * @param worker computes slot maps, which takes too long for an event loop
+     */
+    public void listen(
+            EventLoopGroup acceptor,
+            EventLoopGroup loops,
+            RespServer.Binding binding,
+            ScheduledExecutorService timer,
+            Executor worker)
+            throws IOException {
+        server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, binding);
+        timer.scheduleWithFixedDelay(() -> look(worker), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         Thread.ofPlatform().daemon().name("warm-up").start(() -> {
             MemoryCommands.warmUp();
             scripts.warmUp();
@@ -227,11 +215,11 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     }
 
     /** Who has gone, and for which slots clients are led here. */
-    private void look() {
+    private void look(Executor worker) {
         statistics.look();
-        server.tracking().look(wallMillis());
+        server.tracking().look(node.clock().wallMillis());
         // Not on the shard that was asked last, whose calls would wait for the maps.
-        masterNotices.look().thenAcceptAsync(this::lead, node.pageThread());
+        masterNotices.look().thenAcceptAsync(this::lead, worker);
     }
 
     private void lead(RedisTopology now) {
@@ -279,8 +267,8 @@ public final class RespPort implements RespServer.Host, NodeFacts {
     }
 
     @Override
-    public KeyTracking.Tracker tracker() {
-        return new EngineTracker(engine, () -> server.tracking().endIfIdle());
+    public ChangeBackend tracker() {
+        return backend.changes();
     }
 
     public Commands commands() {
@@ -316,12 +304,12 @@ public final class RespPort implements RespServer.Host, NodeFacts {
 
     @Override
     public int maxValueBytes() {
-        return node.configuration().limits().maxValueBytes();
+        return node.profile().limits().maxValueBytes();
     }
 
     @Override
     public @Nullable String notReadyBecause() {
-        return node.control().awaitedByClients();
+        return backend.cluster().notReadyBecause();
     }
 
     @Override
@@ -331,167 +319,14 @@ public final class RespPort implements RespServer.Host, NodeFacts {
 
     // ---- the cluster
 
-    private CompletableFuture<RedisTopology> topology() {
-        return node.engine()
-                .look(view -> topology(view, node.self()))
-                .thenCompose(known -> node.shards()
-                        .get(0)
-                        .ask(shard -> known.reaching(
-                                place -> place.equals(node.self()) ? !node.isStopping() : shard.isAlive(place),
-                                place -> place.equals(node.self())
-                                        ? node.isStopping()
-                                        : node.shardLinks().isConnected(place))));
-    }
-
-    /** For answers that name a node: of its end, whoever listens is told. */
+    /** Returns the topology for Sentinel replies: subscribers are notified when a node in it fails later. */
     private CompletableFuture<RedisTopology> toldTopology() {
         return masterNotices.look();
     }
 
-    /** Of a node that was not heard of, the port is not known. */
-    public static RedisTopology topology(ClusterView view, NodeId self) {
-        Map<NodeId, RedisTopology.Place> places = new LinkedHashMap<>();
-        Ring ring = view.ring();
-        if (ring != null) {
-            for (Member member : ring.participants()) {
-                boolean isAlive = member.id().equals(self) || !view.isDead(member.id());
-                places.put(member.id(), new RedisTopology.Place(member, 0, isAlive, 0));
-            }
-        }
-        for (EndpointView heard : view.endpoints()) {
-            NodeId id = heard.state().digest().node();
-            RedisTopology.Place place = places.get(id);
-            if (place != null) {
-                // Of a node that has moved the ring and rumour tell one after the other; until they agree clients would
-                // miss it.
-                boolean isAtHome = heard.state()
-                        .attributes()
-                        .member()
-                        .address()
-                        .equals(place.member().address());
-                // Nor is a client sent to a suspect: Jedis has waited 4 s for it when it asks for the map, and gives up
-                // after 10 s.
-                // Should the suspect live after all, the other owners serve its keys as well.
-                boolean serves = isAtHome && (id.equals(self) || heard.standing() == LivenessState.ALIVE);
-                places.put(
-                        id,
-                        new RedisTopology.Place(
-                                place.member(),
-                                heard.state().attributes().respPort(),
-                                serves,
-                                heard.state().attributes().status() == EndpointStatus.STOPPING,
-                                heard.state().digest().generation()));
-            }
-        }
-        return new RedisTopology(self, ring, places);
-    }
-
     private CompletableFuture<Integer> holders(Key key, Version version) {
-        CompletableFuture<Integer> counted = new CompletableFuture<>();
         CacheSettings cache = node.caches().get(key.cache());
         int replicas = cache == null ? settings.cache().replicas() : cache.replicas();
-        engine.copies(
-                key,
-                replicas,
-                seen -> counted.complete((int) seen.copies().stream()
-                        .filter(copy -> !copy.isNext() && holds(copy.answer(), version))
-                        .count()));
-        return counted;
-    }
-
-    private static boolean holds(KeyReplicas.Answer answer, Version version) {
-        return answer instanceof KeyReplicas.Answer.Holds holds
-                && holds.cell() != null
-                && holds.cell().version().compareTo(version) >= 0;
-    }
-
-    // ---- what INFO and CONFIG tell
-
-    @Override
-    public NodeId id() {
-        return node.self();
-    }
-
-    @Override
-    public String name() {
-        return node.configuration().name();
-    }
-
-    @Override
-    public String cluster() {
-        return node.configuration().cluster();
-    }
-
-    @Override
-    public String release() {
-        return Control.RELEASE;
-    }
-
-    @Override
-    public int respPort() {
-        return server.port();
-    }
-
-    @Override
-    public String host() {
-        return node.configuration().host();
-    }
-
-    @Override
-    public Path data() {
-        return node.configuration().data();
-    }
-
-    @Override
-    public int shards() {
-        return node.shards().size();
-    }
-
-    @Override
-    public boolean isReady() {
-        return node.readiness().isThere();
-    }
-
-    @Override
-    public long wallMillis() {
-        return node.clock().wallMillis();
-    }
-
-    @Override
-    public long storedBytes() {
-        StoreCounters stored = node.store().counters();
-        return stored.tableBytes.get() + stored.memtableBytes.get();
-    }
-
-    @Override
-    public Caches caches() {
-        return node.caches();
-    }
-
-    @Override
-    public CompletableFuture<Map<String, KeyCount>> keys() {
-        return engine.keyCounts();
-    }
-
-    @Override
-    public CompletableFuture<Map<String, CacheUse>> uses() {
-        return EngineShard.cacheUses(node.shards());
-    }
-
-    @Override
-    public CompletableFuture<Long> pendingCalls() {
-        return EngineShard.askEach(node.shards(), shard -> (long) shard.quorum().pendingCalls())
-                .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
-    }
-
-    @Override
-    public long memoryHits() {
-        StoreCounters stored = node.store().counters();
-        return stored.rowCacheHits.sum() + stored.memtableHits.sum();
-    }
-
-    @Override
-    public long memoryMisses() {
-        return node.store().counters().sstableReads.sum();
+        return backend.data().countHolders(key, replicas, version);
     }
 }

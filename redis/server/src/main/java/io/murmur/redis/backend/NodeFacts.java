@@ -1,58 +1,92 @@
 package io.murmur.redis.backend;
 
-import io.murmur.engine.KeyCount;
+import io.murmur.model.Clock;
+import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
-import io.murmur.quorum.CacheUse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Facts that INFO and CONFIG tell of the node. From any thread. */
+/**
+ * The configuration and statistics of this node, mostly for {@code INFO} and {@code CONFIG}. All methods are
+ * thread-safe and do not block. Futures complete on any event loop.
+ */
 public interface NodeFacts {
 
-    NodeId id();
+    /** Returns the facts that do not change while the node runs. */
+    Profile profile();
 
-    String name();
+    Clock clock();
 
-    String cluster();
-
-    /** The software's. */
-    String release();
-
-    /** The port for Redis clients. */
-    int respPort();
-
-    /** The address it is on. */
-    String host();
-
-    Path data();
-
-    int shards();
-
-    int maxValueBytes();
-
-    /** Whether clients may come. */
-    boolean isReady();
-
-    long wallMillis();
-
-    /** Bytes of values and keys on disk and in memory. */
-    long storedBytes();
-
+    /** Returns the cache definitions, which change while the node runs. */
     Caches caches();
 
-    /** Returns how many keys this node itself holds, by cache; completes on any loop. */
-    CompletableFuture<Map<String, KeyCount>> keys();
+    /** Returns the port on which the Redis server listens. */
+    int respPort();
 
-    /** Returns how caches are used through this node, by name; completes on any loop. */
-    CompletableFuture<Map<String, CacheUse>> uses();
+    /** Returns whether the node reports itself ready for clients. */
+    boolean isReady();
 
-    /** Calls this node coordinates, that are under way; completes on any loop. */
-    CompletableFuture<Long> pendingCalls();
+    /** Returns the size of the keys and values on disk and in memtables. */
+    long storedBytes();
 
-    /** Reads of this node's own storage that memory answered, and those that it did not. */
+    /** Returns how many reads of this node's storage were answered from memory. */
     long memoryHits();
 
+    /** Returns how many reads of this node's storage went to a file. */
     long memoryMisses();
+
+    /** Returns the keys that this node stores, by cache name. */
+    CompletableFuture<Map<String, StoredKeys>> keys();
+
+    /** Returns how the caches have been used through this node, by cache name. */
+    CompletableFuture<Map<String, Usage>> uses();
+
+    /** Returns the number of requests in flight that this node coordinates. */
+    CompletableFuture<Long> pendingCalls();
+
+    /**
+     * The fixed facts about a node.
+     *
+     * @param release the version of Murmur
+     * @param host the address that the node listens on
+     * @param data the data folder
+     * @param slowThreshold the initial threshold of the slow log
+     */
+    record Profile(
+            NodeId id,
+            String name,
+            String cluster,
+            String release,
+            String host,
+            Path data,
+            int shards,
+            Limits limits,
+            Duration readTimeout,
+            Duration writeTimeout,
+            Duration slowThreshold) {}
+
+    /**
+     * An estimate of the keys of one cache.
+     *
+     * @param bytes the size of the keys and their values
+     * @param expiring how many of the keys have a TTL
+     * @param meanLifeMillis the mean remaining TTL of those keys
+     */
+    record StoredKeys(long keys, long bytes, long expiring, long meanLifeMillis) {
+
+        public static final StoredKeys NONE = new StoredKeys(0, 0, 0, 0);
+    }
+
+    /**
+     * The use of one cache since the node started.
+     *
+     * @param bytes the size that eviction compares with the cache's limit; 0 for a cache without a limit
+     */
+    record Usage(CacheCounts counts, long bytes) {
+
+        public static final Usage NONE = new Usage(CacheCounts.NONE, 0);
+    }
 }

@@ -52,11 +52,11 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
         }
 
         /** Forty hexadecimal digits, as clients expect them. */
-        String id() {
+        public String id() {
             return RedisTopology.id(member.id());
         }
 
-        boolean serves() {
+        public boolean serves() {
             return isAlive && respPort != 0;
         }
     }
@@ -81,7 +81,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
     }
 
     /** Whether at least half of the nodes are alive, this one among them: else it is rather this one that is cut off. */
-    boolean hasHalf() {
+    public boolean hasHalf() {
         return 2 * places.values().stream().filter(Place::isAlive).count() >= places.size();
     }
 
@@ -92,7 +92,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
     }
 
     /** The ring's; 0 while there is none. */
-    long epoch() {
+    public long epoch() {
         return ring == null ? 0 : ring.epoch();
     }
 
@@ -105,7 +105,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
     }
 
     /** A node's id as clients expect it: a UUID has 32 digits, and those of Redis have 40. */
-    static String id(NodeId node) {
+    public static String id(NodeId node) {
         return node.toString().replace("-", "") + "00000000";
     }
 }

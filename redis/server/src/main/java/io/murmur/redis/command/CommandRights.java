@@ -4,7 +4,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.server.RespServer;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.security.Right;
@@ -15,6 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Rights that a command needs, and on which cache. */
 public final class CommandRights {
+
+    /** Finds the cache that a key belongs to. */
+    public interface CacheLookup {
+
+        /** Returns the cache of {@code key} when {@code session} uses it. Thread-safe. */
+        CacheSettings cacheOf(ClientSession session, byte[] key);
+    }
 
     private CommandRights() {}
 
@@ -47,16 +53,16 @@ public final class CommandRights {
      * @throws CommandRefusal when they are in several
      */
     public static CacheSettings cache(
-            RespServer.Host host, ClientSession session, Command command, CommandRequest request) {
-        return cache(host, session, command, request, command.keys().of(request));
+            CacheLookup caches, ClientSession session, Command command, CommandRequest request) {
+        return cache(caches, session, command, request, command.keys().of(request));
     }
 
-    static CacheSettings cache(
-            RespServer.Host host, ClientSession session, Command command, CommandRequest request, List<byte[]> keys) {
+    public static CacheSettings cache(
+            CacheLookup caches, ClientSession session, Command command, CommandRequest request, List<byte[]> keys) {
         CacheSettings ofAll = null;
         for (byte[] key :
                 keys.isEmpty() ? pattern(command, request) : command.keys().withPatterns(keys, request)) {
-            CacheSettings cache = host.cacheOf(session, key);
+            CacheSettings cache = caches.cacheOf(session, key);
             if (ofAll != null && !ofAll.name().equals(cache.name())) {
                 throw new CommandRefusal("ERR keys of the caches '" + ofAll.name() + "' and '" + cache.name()
                         + "' in one command; send a command for each cache");

@@ -105,7 +105,7 @@ public final class Commands {
      *
      * @throws CommandRefusal when it is wrong
      */
-    static void check(Command command, CommandRequest request) {
+    public static void check(Command command, CommandRequest request) {
         if (!command.takes(request.size())) {
             throw new CommandRefusal("ERR wrong number of arguments for '" + command.name() + "' command");
         }
@@ -116,7 +116,7 @@ public final class Commands {
      *
      * @throws CommandRefusal when there is none
      */
-    Command named(CommandRequest request) {
+    public Command named(CommandRequest request) {
         Command command = called(request);
         if (command == null) {
             throw new CommandRefusal(unknown(request));

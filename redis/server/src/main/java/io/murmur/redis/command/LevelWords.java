@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record LevelWords(@Nullable Level read, @Nullable Level write, int end) {
 
     /** The command whose words begin with levels and go on with another command. */
-    static final String WITH = "murmur|with";
+    public static final String WITH = "murmur|with";
 
     /**
      * Reads as many as there are.

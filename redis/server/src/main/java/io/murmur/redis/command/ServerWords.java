@@ -15,7 +15,7 @@ public final class ServerWords {
 
     private ServerWords() {}
 
-    static CacheSettings cache(String name, Caches caches) {
+    public static CacheSettings cache(String name, Caches caches) {
         CacheSettings cache = caches.get(name);
         if (cache == null) {
             throw new CommandRefusal(
@@ -25,7 +25,7 @@ public final class ServerWords {
     }
 
     /** Goes on, on the connection's loop, when the answer of another loop is there. */
-    static <T> void when(CompletableFuture<T> asked, CommandCall call, Consumer<T> then) {
+    public static <T> void when(CompletableFuture<T> asked, CommandCall call, Consumer<T> then) {
         asked.whenCompleteAsync(
                 (answer, failure) -> call.goOn(() -> {
                     if (failure != null) {
@@ -36,15 +36,15 @@ public final class ServerWords {
                 call.session().loop());
     }
 
-    static Reply.Items items(List<? extends Reply> items) {
+    public static Reply.Items items(List<? extends Reply> items) {
         return new Reply.Items(items);
     }
 
-    static Reply bulk(String text) {
+    public static Reply bulk(String text) {
         return Reply.bulk(text);
     }
 
-    static Map.Entry<Reply, Reply> pair(String name, Reply value) {
+    public static Map.Entry<Reply, Reply> pair(String name, Reply value) {
         return Map.entry(Reply.bulk(name), value);
     }
 }

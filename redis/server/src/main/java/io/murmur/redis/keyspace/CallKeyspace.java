@@ -19,8 +19,7 @@ public final class CallKeyspace implements Keyspace {
     }
 
     private Keyspace of(CommandCall call) {
-        Keyspace staged = call.staged();
-        return staged == null ? cluster : staged;
+        return call.stage() instanceof StagedKeyspace staged ? staged : cluster;
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.message.SyncRequest;
-import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
@@ -15,60 +13,49 @@ import io.murmur.protocol.Failure;
 import io.murmur.quorum.CasOutcome;
 import io.murmur.quorum.ChangeFunction;
 import io.murmur.quorum.GroupFunction;
-import io.murmur.quorum.KeysCall;
-import io.murmur.quorum.KeysOutcome;
+import io.murmur.redis.backend.DataBackend;
+import io.murmur.redis.backend.NodeFacts;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyNotices;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keyspace of Redis commands, which are calls that this node coordinates. */
-final class ClusterKeyspace implements Keyspace {
+/** Implements the keyspace with requests to the cluster, and reports the changes to subscribers and waiting commands. */
+public final class ClusterKeyspace implements Keyspace {
 
     private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
     /** A page of keys, or a clear, may be a matter of thousands of cells, and many of them are asked for side by side. */
     private static final long MIN_PAGE_NANOS = 5_000_000_000L;
 
-    private final Engine engine;
+    private final DataBackend data;
     private final Clock clock;
     private final long readNanos;
     private final long writeNanos;
     private final int maxKeyBytes;
-    private final Supplier<Ring> ring;
     private final KeyNotices notices;
     private final Waiters waiters = new Waiters();
 
-    ClusterKeyspace(
-            Engine engine,
-            Clock clock,
-            Duration read,
-            Duration write,
-            int maxKeyBytes,
-            Supplier<Ring> ring,
-            KeyNotices notices) {
-        this.engine = engine;
-        this.clock = clock;
-        this.readNanos = read.toNanos();
-        this.writeNanos = write.toNanos();
-        this.maxKeyBytes = maxKeyBytes;
-        this.ring = ring;
+    public ClusterKeyspace(DataBackend data, NodeFacts node, KeyNotices notices) {
+        this.data = data;
+        this.clock = node.clock();
+        this.readNanos = node.profile().readTimeout().toNanos();
+        this.writeNanos = node.profile().writeTimeout().toNanos();
+        this.maxKeyBytes = node.profile().limits().maxKeyBytes();
         this.notices = notices;
     }
 
     /** Those who wait for keys to be written. */
-    Waiters waiters() {
+    public Waiters waiters() {
         return waiters;
     }
 
@@ -91,15 +78,15 @@ final class ClusterKeyspace implements Keyspace {
     }
 
     /**
-     * As {@link io.murmur.redis.server.RespServer.Host#expect} has it.
+     * Prefetches keys that a session is about to read.
      *
      * @param cacheOf the name of the cache that a key is in
      */
-    void expect(ClientSession session, List<byte[]> keys, Function<byte[], String> cacheOf) {
+    public void expect(ClientSession session, List<byte[]> keys, Function<byte[], String> cacheOf) {
         List<Key> expected = new ArrayList<>(keys.size());
         keys.forEach(bytes -> expected.add(new Key(cacheOf.apply(bytes), bytes)));
         session.expect(expected);
-        engine.expect(expected);
+        data.prefetch(expected);
     }
 
     private long readDeadline(CommandCall call) {
@@ -120,7 +107,7 @@ final class ClusterKeyspace implements Keyspace {
     }
 
     private void dispatch(CommandCall call, ClientRequest request, Consumer<ClientReply> then) {
-        engine.call(request, call.nanos(), call.session().loop(), reply -> call.goOn(() -> then.accept(reply)));
+        data.call(request, call.nanos(), call.session().loop(), reply -> call.goOn(() -> then.accept(reply)));
     }
 
     @Override
@@ -228,7 +215,7 @@ final class ClusterKeyspace implements Keyspace {
         String cache = call.cache().name();
         long deadline = call.nanosOfWrite() + Math.max(writeNanos, MIN_PAGE_NANOS);
         dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null), reply -> {
-            int partitionEnd = ring.get().slotsPerPartition() - 1;
+            int partitionEnd = data.ring().slotsPerPartition() - 1;
             // One partition's mark stands for all: it is what WAIT asks for.
             written(call, ClearMark.key(cache, 0, partitionEnd), reply, then);
         });
@@ -341,7 +328,7 @@ final class ClusterKeyspace implements Keyspace {
 
     private <R> void change(
             CommandCall call, Key key, ChangeFunction<R> change, Consumer<CasOutcome<Applied<R>>> then) {
-        engine.<Applied<R>>change(
+        data.<Applied<R>>change(
                 key,
                 call.nanos(),
                 writeDeadline(call),
@@ -393,8 +380,7 @@ final class ClusterKeyspace implements Keyspace {
                     outcome -> tell(call, outcome, done -> told.accept(done.answer())));
             return;
         }
-        engine.shardOf(all.get(0))
-                .changeAll(
+        data.changeAll(
                         all,
                         call.nanos(),
                         writeDeadline(call),
@@ -419,30 +405,26 @@ final class ClusterKeyspace implements Keyspace {
 
     @Override
     public int lastListedWith(int slot) {
-        Ring now = ring.get();
+        Ring now = data.ring();
         return now.firstSlot(now.partitionOf(slot)) + now.slotsPerPartition() - 1;
     }
 
     @Override
     public void list(
             CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int most, Consumer<Listed> then) {
-        KeysCall keys = new KeysCall(
+        DataBackend.KeyQuery query = new DataBackend.KeyQuery(
                 call.cache().name(),
                 firstSlot,
                 lastSlot,
                 after,
-                Math.min(most, SyncRequest.MAX_HEADS),
+                most,
                 call.levels().read(),
                 call.nanos() + Math.max(readNanos, MIN_PAGE_NANOS));
-        engine.keys(
-                keys,
+        data.listKeys(
+                query,
                 call.session().loop(),
-                outcome -> call.goOn(() -> {
-                    switch (outcome) {
-                        case KeysOutcome.Page page -> then.accept(new Listed(page.live(), page.last()));
-                        case KeysOutcome.Failed failed -> refuse(call, failed.failure());
-                    }
-                }));
+                page -> call.goOn(() -> then.accept(new Listed(page.keys(), page.last()))),
+                failure -> call.goOn(() -> refuse(call, failure)));
     }
 
     private void note(CommandCall call, Key key, CasOutcome.Done<?> done) {

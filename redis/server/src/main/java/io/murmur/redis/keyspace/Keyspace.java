@@ -2,9 +2,12 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ResolvedCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -91,6 +94,22 @@ public interface Keyspace {
      * not among them is taken as well, if it is of the same slot.
      */
     <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then);
+
+    /**
+     * Returns a handler that runs {@code command} atomically if all its keys are in one slot, and as usual otherwise.
+     */
+    default Command.Handler atomically(Command command) {
+        return call -> {
+            List<byte[]> keys = command.keys().of(call.request());
+            if (call.isStaged() || keys.stream().map(Slots::of).distinct().count() > 1) {
+                command.handler().run(call);
+                return;
+            }
+            ResolvedCommand resolved =
+                    new ResolvedCommand(command, call.request(), call.levels(), call.cache(), new int[0]);
+            together(call, keys, staged -> resolved.answerOn(staged, call.session()), call::answer);
+        };
+    }
 
     /**
      * Lists keys that hold a value, in key order, as a read sees them.

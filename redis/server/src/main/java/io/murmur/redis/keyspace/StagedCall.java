@@ -133,11 +133,11 @@ final class StagedCall<R> {
             case StagedKeyspace.KeyMissing missing -> {
                 // Whoever needs one that was not expected may need the others as well.
                 keys.addAll(about);
-                keys.addAll(missing.keys);
+                keys.addAll(missing.keys());
                 ClusterKeyspace.checkSlot(keys);
                 begin();
             }
-            case StagedKeyspace.Unprepared unprepared -> unprepared.preparation.accept(call, this::begin);
+            case StagedKeyspace.Unprepared unprepared -> unprepared.prepare(call, this::begin);
             case Postponed postponed -> doBeside(postponed);
             default -> throw outcome.thrown();
         }

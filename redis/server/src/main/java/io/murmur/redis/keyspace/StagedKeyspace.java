@@ -6,12 +6,13 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.ChangeFunction;
-import io.murmur.redis.monitor.InnerCommands;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyNotices;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandRecorder;
+import io.murmur.redis.session.StagingArea;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Some keys of one slot as a transaction or a script works on them: everything is done at once, and has no effect until the whole has. For one thread.
  */
-public final class StagedKeyspace implements Keyspace {
+public final class StagedKeyspace implements Keyspace, StagingArea {
 
     private static final String NOT_HERE =
             "ERR commands that go through all keys are not done in a transaction or a script";
@@ -38,22 +39,31 @@ public final class StagedKeyspace implements Keyspace {
     /** Keys are needed that were not taken: all begins anew with them. */
     static final class KeyMissing extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        final transient List<Key> keys;
+        private final transient List<Key> keys;
 
         private KeyMissing(List<Key> keys) {
             super(null, null, false, false);
             this.keys = keys;
+        }
+
+        List<Key> keys() {
+            return keys;
         }
     }
 
     /** Something is to be done first that is not about the keys: all begins anew after it. */
     static final class Unprepared extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        final transient BiConsumer<CommandCall, Runnable> preparation;
+        private final transient BiConsumer<CommandCall, Runnable> preparation;
 
         private Unprepared(BiConsumer<CommandCall, Runnable> preparation) {
             super(null, null, false, false);
             this.preparation = preparation;
+        }
+
+        /** Runs the preparation, and then {@code restart}. */
+        void prepare(CommandCall call, Runnable restart) {
+            preparation.accept(call, restart);
         }
     }
 
@@ -78,7 +88,7 @@ public final class StagedKeyspace implements Keyspace {
     private final List<Runnable> afterwards = new ArrayList<>();
     private final long wallMillis;
     private final boolean isBeside;
-    private @Nullable InnerCommands commands;
+    private @Nullable CommandRecorder commands;
 
     /**
      * @param current what the keys hold, in their order
@@ -113,8 +123,8 @@ public final class StagedKeyspace implements Keyspace {
                 : new TooLong();
     }
 
-    /** Says that work is to come which would hold up a shard: all begins anew beside it, unless it is there. */
-    void expectLongWork() {
+    @Override
+    public void expectLongWork() {
         if (!isBeside) {
             throw new TooLong();
         }
@@ -129,18 +139,18 @@ public final class StagedKeyspace implements Keyspace {
         return new Unprepared(preparation);
     }
 
-    /** Runs this once all of it has taken effect. */
-    void afterwards(Runnable task) {
+    @Override
+    public void afterwards(Runnable task) {
         afterwards.add(task);
     }
 
-    /** Returns the commands that have worked on the keys for a connection. */
-    InnerCommands commandsOf(ClientSession session) {
-        InnerCommands known = commands;
+    @Override
+    public CommandRecorder commandsOf(ClientSession session) {
+        CommandRecorder known = commands;
         if (known == null) {
-            known = new InnerCommands(session);
+            known = session.newRecorder();
             commands = known;
-            afterwards(known::tell);
+            afterwards(known::publish);
         }
         return known;
     }

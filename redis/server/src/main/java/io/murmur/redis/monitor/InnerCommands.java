@@ -4,14 +4,14 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandRecorder;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** Commands that a transaction or a script has carried out. They are counted and shown once it has taken effect. For one thread at a time. */
-final class InnerCommands {
+/** Adds the commands of a transaction or a script to the statistics and the monitors, once it has taken effect. */
+final class InnerCommands implements CommandRecorder {
 
     /** Of a script that runs more while somebody watches, the others are only counted. */
     private static final int MAX_SHOWN = 10_000;
@@ -25,19 +25,17 @@ final class InnerCommands {
     }
 
     private final ClientSession session;
-    private final @Nullable Statistics statistics;
+    private final Statistics statistics;
     private final IdentityHashMap<Command, Count> counts = new IdentityHashMap<>();
     private final List<Shown> shown = new ArrayList<>();
 
-    InnerCommands(ClientSession session) {
+    InnerCommands(Statistics statistics, ClientSession session) {
         this.session = session;
-        this.statistics = session.statistics();
+        this.statistics = statistics;
     }
 
-    void add(ResolvedCommand command, boolean isOfScript, long tookNanos, Reply reply) {
-        if (statistics == null) {
-            return;
-        }
+    @Override
+    public void add(ResolvedCommand command, boolean isOfScript, long tookNanos, Reply reply) {
         Count count = counts.computeIfAbsent(command.command(), first -> new Count());
         count.calls++;
         count.nanos += tookNanos;
@@ -48,11 +46,8 @@ final class InnerCommands {
         }
     }
 
-    /** Counts and shows them. On the connection's loop. */
-    void tell() {
-        if (statistics == null) {
-            return;
-        }
+    @Override
+    public void publish() {
         counts.forEach((command, count) -> statistics.of(command).ran(count.calls, count.nanos, count.failures));
         CommandWatch watch = statistics.watch();
         for (Shown each : shown) {

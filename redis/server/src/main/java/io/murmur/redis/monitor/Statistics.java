@@ -1,7 +1,9 @@
 package io.murmur.redis.monitor;
 
 import io.murmur.redis.command.Commands;
+import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandRecorder;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -49,7 +51,7 @@ public final class Statistics {
         }
 
         /** Some calls have ended, that took so long together. */
-        void ran(int count, long tookNanos, int failures) {
+        public void ran(int count, long tookNanos, int failures) {
             times.add(count, tookNanos / count);
             nanos.add(tookNanos);
             if (failures > 0) {
@@ -57,7 +59,7 @@ public final class Statistics {
             }
         }
 
-        void reject() {
+        public void reject() {
             rejected.increment();
         }
 
@@ -85,12 +87,17 @@ public final class Statistics {
     }
 
     /** Looks how much is done; to be called every {@value CommandWatch#TURN_MILLIS} ms, by one thread. */
-    void look() {
+    public void look() {
         watch.nextTurn();
         long now = System.nanoTime();
         if (throughput.isDue(now)) {
             throughput.look(now, new Throughput.Amount(calls(), bytesIn(), bytesOut()));
         }
+    }
+
+    /** Returns a recorder for the commands of one transaction or script of {@code session}. */
+    public CommandRecorder newRecorder(ClientSession session) {
+        return new InnerCommands(this, session);
     }
 
     /** Returns how much was done of late. */
@@ -103,7 +110,7 @@ public final class Statistics {
         return watch;
     }
 
-    OfCommand of(Command command) {
+    public OfCommand of(Command command) {
         return Objects.requireNonNull(byCommand.get(command));
     }
 
@@ -118,7 +125,7 @@ public final class Statistics {
         return called;
     }
 
-    void failed(String error) {
+    public void failed(String error) {
         errors.increment();
         int space = error.indexOf(' ');
         String code = space < 0 ? error : error.substring(0, space);
@@ -147,7 +154,7 @@ public final class Statistics {
         return byCommand.values().stream().mapToLong(OfCommand::calls).sum();
     }
 
-    void opened() {
+    public void opened() {
         connections.increment();
     }
 
@@ -156,7 +163,7 @@ public final class Statistics {
         return connections.sum();
     }
 
-    void refused() {
+    public void refused() {
         refusedConnections.increment();
     }
 
@@ -165,7 +172,7 @@ public final class Statistics {
         return refusedConnections.sum();
     }
 
-    void read(long bytes) {
+    public void read(long bytes) {
         bytesIn.add(bytes);
     }
 
@@ -173,7 +180,7 @@ public final class Statistics {
         return bytesIn.sum();
     }
 
-    void wrote(long bytes) {
+    public void wrote(long bytes) {
         bytesOut.add(bytes);
     }
 
@@ -181,7 +188,7 @@ public final class Statistics {
         return bytesOut.sum();
     }
 
-    void malformed() {
+    public void malformed() {
         malformed.increment();
     }
 

@@ -7,6 +7,7 @@ import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Subscriptions;
+import io.murmur.redis.session.Subscriptions.Kind;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,29 +20,6 @@ import java.util.function.Consumer;
  * character of a string. From any thread.
  */
 public final class Channels {
-
-    /** How a connection listens. */
-    public enum Kind {
-        /** To a channel. */
-        CHANNEL("subscribe", "message"),
-        /** To all channels that match a pattern. */
-        PATTERN("psubscribe", "pmessage"),
-        /** To a channel of SPUBLISH. */
-        SHARDED("ssubscribe", "smessage");
-
-        private final String command;
-        private final String message;
-
-        Kind(String command, String message) {
-            this.command = command;
-            this.message = message;
-        }
-
-        /** The command that begins it. */
-        public String command() {
-            return command;
-        }
-    }
 
     private final Map<Kind, Map<String, Set<ClientSession>>> listeners = new ConcurrentHashMap<>();
     private final Consumer<Publication> others;
@@ -121,7 +99,7 @@ public final class Channels {
         Reply content = new Reply.Bulk(message.content());
         Kind kind = kind(message);
         if (subscriptions.names(kind).contains(text(message.channel()))) {
-            session.line().push(new Reply.Push(List.of(Reply.bulk(kind.message), channel, content)));
+            session.line().push(new Reply.Push(List.of(Reply.bulk(kind.message()), channel, content)));
         }
         if (message.isSharded()) {
             return;
@@ -129,7 +107,7 @@ public final class Channels {
         for (String pattern : subscriptions.names(Kind.PATTERN)) {
             if (matches(pattern, message)) {
                 Reply name = new Reply.Bulk(pattern.getBytes(ISO_8859_1));
-                session.line().push(new Reply.Push(List.of(Reply.bulk(Kind.PATTERN.message), name, channel, content)));
+                session.line().push(new Reply.Push(List.of(Reply.bulk(Kind.PATTERN.message()), name, channel, content)));
             }
         }
     }

@@ -10,17 +10,17 @@ import io.murmur.protocol.ClientRequest;
 import java.util.List;
 
 /** Writes of clients that do not speak Redis' protocol, as commands of Redis that would have done the same. */
-final class ClientWrites {
+public final class ClientWrites {
 
     private ClientWrites() {}
 
     /** Told of each key that has been written. */
-    interface Each {
+    public interface Each {
         void written(Key key, String command, KeyChange change);
     }
 
     /** Tells what a request has written, by its reply. */
-    static void each(ClientRequest request, ClientReply reply, Each each) {
+    public static void each(ClientRequest request, ClientReply reply, Each each) {
         switch (request) {
             case ClientRequest.Put put
             when one(reply) instanceof Written ->

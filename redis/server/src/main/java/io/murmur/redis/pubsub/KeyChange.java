@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param parts what has become of fields or members, as far as that is known
  * @param isFormerKnown whether it is known what it held before; else {@code wasThere} is a guess
  */
-record KeyChange(
+public record KeyChange(
         boolean wasThere,
         boolean isThere,
         boolean isTimed,
@@ -28,7 +28,7 @@ record KeyChange(
     static final KeyChange DELETED = new KeyChange(true, false, false, false, List.of(), true);
 
     /** Returns what a step makes of a key; null when that stays as it is. */
-    static @Nullable KeyChange of(Cell.@Nullable Live before, Step<?> step) {
+    public static @Nullable KeyChange of(Cell.@Nullable Live before, Step<?> step) {
         List<PartChange> parts = step.answer() instanceof PartsAnswer answer ? answer.parts() : List.of();
         return switch (step) {
             case Step.Keep<?> ignored -> null;
@@ -41,12 +41,12 @@ record KeyChange(
     }
 
     /** Returns what a deletion makes of a key. */
-    static KeyChange removed(Cell.@Nullable Live before) {
+    public static KeyChange removed(Cell.@Nullable Live before) {
         return new KeyChange(before != null, false, false, false, List.of(), true);
     }
 
     /** Returns what a value makes of a key. */
-    static KeyChange written(Cell.@Nullable Live before, byte[] value, boolean isTimed, List<PartChange> parts) {
+    public static KeyChange written(Cell.@Nullable Live before, byte[] value, boolean isTimed, List<PartChange> parts) {
         boolean isOfAnotherType = before != null && type(before.value()) != type(value);
         return new KeyChange(before != null, true, isTimed, isOfAnotherType, parts, true);
     }
@@ -61,7 +61,7 @@ record KeyChange(
      *
      * @param timeToLiveMillis 0 or less for none of its own
      */
-    static KeyChange overwritten(long timeToLiveMillis) {
+    public static KeyChange overwritten(long timeToLiveMillis) {
         return new KeyChange(true, true, timeToLiveMillis > 0, false, List.of(), false);
     }
 

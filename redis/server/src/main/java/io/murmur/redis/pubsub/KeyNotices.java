@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Notices of what happens to keys, on the channels that Redis has for them, to listeners of the same cache at all nodes. From any thread. */
-final class KeyNotices {
+public final class KeyNotices {
 
     /** By kind, the events and behind each one the commands that bring it about; a word alone is both. */
     private static final Map<KeyEvent, String> EVENTS = Map.of(
@@ -74,7 +74,7 @@ final class KeyNotices {
     private final Consumer<Publication> channels;
 
     /** @param channels tells all who listen */
-    KeyNotices(Consumer<Publication> channels) {
+    public KeyNotices(Consumer<Publication> channels) {
         this.channels = channels;
     }
 
@@ -93,7 +93,7 @@ final class KeyNotices {
     }
 
     /** Tells what a command has done to a key, if anybody wants to hear of it. */
-    void changed(CommandCall call, byte[] key, @Nullable KeyChange change) {
+    public void changed(CommandCall call, byte[] key, @Nullable KeyChange change) {
         Set<KeyEvent> wanted = call.cache().events();
         if (wanted.isEmpty() || change == null) {
             return;
@@ -110,12 +110,12 @@ final class KeyNotices {
      * @param listeners the cache of those who are told
      * @param command the one of Redis that would have done the same
      */
-    void changed(String listeners, byte[] key, Set<KeyEvent> wanted, String command, KeyChange change) {
+    public void changed(String listeners, byte[] key, Set<KeyEvent> wanted, String command, KeyChange change) {
         new Notice(listeners, key, wanted).tellAll(Objects.requireNonNull(BY_COMMAND.get(command)), change);
     }
 
     /** Tells that somebody has looked for a key that is not there. */
-    void missed(CommandCall call, byte[] key) {
+    public void missed(CommandCall call, byte[] key) {
         if (call.cache().events().contains(KeyEvent.MISS)) {
             new Notice(call.session().cache().name(), key, call.cache().events()).tell(KeyEvent.MISS, "keymiss");
         }
@@ -126,7 +126,7 @@ final class KeyNotices {
      *
      * @param listeners the cache of those who are told
      */
-    void expired(String listeners, byte[] key, Set<KeyEvent> wanted) {
+    public void expired(String listeners, byte[] key, Set<KeyEvent> wanted) {
         new Notice(listeners, key, wanted).tell(KeyEvent.EXPIRED, "expired");
     }
 

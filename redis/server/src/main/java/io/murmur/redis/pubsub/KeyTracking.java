@@ -2,11 +2,10 @@ package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.quorum.ChangeTracker;
+import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.ResolvedCommand;
@@ -30,23 +29,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys whose values clients of this node keep, and who is to hear when they change: by any client of any node ({@link ChangeTracker}), since their time is over, or because this
- * node remembers no more keys. A client hears of a change after the answers to all that it had asked before. From any thread.
+ * Implements {@code CLIENT TRACKING}: records which connections cache which keys, and sends them invalidation messages
+ * when a key is written through any node, expires, or is dropped from this table. An invalidation follows the replies
+ * to all earlier commands of the connection. Thread-safe.
  */
-public final class KeyTracking implements ChangeTracker.Listener {
-
-    /** Tracker of changes in the whole cluster. From any thread. */
-    public interface Tracker {
-
-        /** Tells of changes to a cache's keys from now on; runs this when it is sure to. */
-        void track(String cache, Runnable then);
-
-        /** Tells of none, if no client wants to hear of any by then. */
-        void end();
-
-        /** Tells of what a client of this node has written, and runs this then. */
-        void written(List<ChangeTracker.Written> writes, Runnable then);
-    }
+public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table {
 
     private static final long MOST_KEYS = 1_000_000;
 
@@ -57,7 +44,7 @@ public final class KeyTracking implements ChangeTracker.Listener {
 
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(ISO_8859_1);
 
-    private final Tracker tracker;
+    private final ChangeBackend tracker;
     private final Clients clients;
     private final BiFunction<ClientSession, byte[], CacheSettings> cacheOf;
     private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
@@ -88,7 +75,7 @@ public final class KeyTracking implements ChangeTracker.Listener {
     private record Notice(Key key, @Nullable Version version) {}
 
     /** @param cacheOf the cache that a session's key is in */
-    KeyTracking(Tracker tracker, Clients clients, BiFunction<ClientSession, byte[], CacheSettings> cacheOf) {
+    public KeyTracking(ChangeBackend tracker, Clients clients, BiFunction<ClientSession, byte[], CacheSettings> cacheOf) {
         this.tracker = tracker;
         this.clients = clients;
         this.cacheOf = cacheOf;
@@ -132,16 +119,16 @@ public final class KeyTracking implements ChangeTracker.Listener {
         }
     }
 
-    /** Has a connection hear of nothing more; {@link Tracking#stop} calls it. */
-    void stop(ClientSession session) {
+    @Override
+    public void stop(ClientSession session) {
         prefixes.remove(session.id());
         if (sessions.remove(session.id()) != null && sessions.isEmpty()) {
-            tracker.end();
+            tracker.stopIf(this::endIfIdle);
         }
     }
 
     /** Forgets all keys, if nobody wants to hear of any. On the thread that changes are told on, so that no connection begins meanwhile. */
-    public boolean endIfIdle() {
+    private boolean endIfIdle() {
         if (!sessions.isEmpty()) {
             return false;
         }
@@ -155,13 +142,13 @@ public final class KeyTracking implements ChangeTracker.Listener {
     }
 
     /** Returns whether any client wants to hear of writes to a cache. */
-    boolean tracks(String cache) {
+    public boolean tracks(String cache) {
         return !sessions.isEmpty() && caches.contains(cache);
     }
 
     /** Answers a command when notices of what it has written are on their way to clients of this node. On the connection's loop. */
-    void answerAfterNotices(ClientSession session, Runnable answer) {
-        List<ChangeTracker.Written> writes = session.takeNewWrites();
+    public void answerAfterNotices(ClientSession session, Runnable answer) {
+        List<ChangeBackend.Write> writes = session.takeNewWrites();
         if (writes.isEmpty()) {
             answer.run();
         } else {
@@ -170,7 +157,7 @@ public final class KeyTracking implements ChangeTracker.Listener {
     }
 
     /** A command of a connection is about to run: what it reads its client may keep. On the connection's loop. */
-    void beforeCommand(ClientSession session, ResolvedCommand command) {
+    public void beforeCommand(ClientSession session, ResolvedCommand command) {
         if (session.tracking().terms() == null || session.transaction().takes(command.command())) {
             return;
         }
@@ -226,8 +213,8 @@ public final class KeyTracking implements ChangeTracker.Listener {
         return isFirst[0];
     }
 
-    /** A connection has read or written a value that expires. */
-    void expires(Key key, long atMillis) {
+    @Override
+    public void expires(Key key, long atMillis) {
         synchronized (expiries) {
             Long former = expiring.put(key, atMillis);
             if (former == null || former != atMillis) {
@@ -239,7 +226,7 @@ public final class KeyTracking implements ChangeTracker.Listener {
     // ---- what has changed
 
     @Override
-    public void changed(List<Change> changes) {
+    public void changed(List<ChangeBackend.Change> changes) {
         tell(changes.stream()
                 .map(change -> new Notice(change.key(), change.version()))
                 .toList());
@@ -258,7 +245,7 @@ public final class KeyTracking implements ChangeTracker.Listener {
     }
 
     /** Tells of what has expired, and of keys that are too many to be remembered. To be called some times a second. */
-    void look(long nowMillis) {
+    public void look(long nowMillis) {
         List<Notice> gone = new ArrayList<>();
         synchronized (expiries) {
             while (!expiries.isEmpty()

@@ -9,7 +9,7 @@ import java.util.Locale;
 public final class CommandRequest {
 
     /** Of a word so many bytes are repeated in an error, as Redis does. */
-    static final int MAX_REPEATED = 128;
+    public static final int MAX_REPEATED = 128;
 
     private final byte[][] words;
     private final boolean isCut;
@@ -28,12 +28,12 @@ public final class CommandRequest {
     }
 
     /** Returns whether its long words were left out, because there was no room for them: then it cannot run. */
-    boolean isCut() {
+    public boolean isCut() {
         return isCut;
     }
 
     /** Returns how many bytes of room its long words take. */
-    long longBytes() {
+    public long longBytes() {
         return bytes() <= RequestDecoder.FIRST_PART ? 0 : RequestDecoder.longBytes(List.of(words));
     }
 
@@ -52,7 +52,7 @@ public final class CommandRequest {
     }
 
     /** How many bytes its words hold. */
-    long bytes() {
+    public long bytes() {
         long bytes = (long) words.length * RequestDecoder.WORD_OVERHEAD;
         for (byte[] word : words) {
             bytes += word.length;
@@ -61,7 +61,7 @@ public final class CommandRequest {
     }
 
     /** How many bytes it is in RESP. */
-    long wireBytes() {
+    public long wireBytes() {
         long bytes = header(words.length);
         for (byte[] word : words) {
             bytes += header(word.length) + word.length + 2;

@@ -1,7 +1,7 @@
 package io.murmur.redis.resp;
 
 /** Input that is no RESP; the message is what is answered behind {@code ERR Protocol error: }, and then the connection is closed. */
-final class ProtocolException extends Exception {
+public final class ProtocolException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
@@ -9,7 +9,7 @@ final class ProtocolException extends Exception {
         super(message, null, false, false);
     }
 
-    Reply reply() {
+    public Reply reply() {
         return new Reply.Failed("ERR Protocol error: " + getMessage());
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writer of replies as bytes, many into one buffer; a long string is handed on as it is, between two buffers, and not copied. Not thread-safe.
  */
-final class ReplyWriter {
+public final class ReplyWriter {
 
     /** From here on a string is worth a buffer of its own. */
     static final int LONG_STRING = 16 << 10;
@@ -41,18 +41,18 @@ final class ReplyWriter {
     private long bytes;
 
     /** @param sink takes the buffers, in order, and releases them */
-    ReplyWriter(ByteBufAllocator allocator, Consumer<ByteBuf> sink) {
+    public ReplyWriter(ByteBufAllocator allocator, Consumer<ByteBuf> sink) {
         this.allocator = allocator;
         this.sink = sink;
     }
 
     /** How many bytes of replies there have been. */
-    long bytes() {
+    public long bytes() {
         return bytes + (out == null ? 0 : out.readableBytes());
     }
 
     /** Hands on whatever is there; false when there is nothing. */
-    boolean handOn() {
+    public boolean handOn() {
         ByteBuf full = out;
         if (full == null) {
             return false;
@@ -64,7 +64,7 @@ final class ReplyWriter {
     }
 
     /** Gives up what has not been handed on. */
-    void discard() {
+    public void discard() {
         if (out != null) {
             out.release();
             out = null;
@@ -85,12 +85,12 @@ final class ReplyWriter {
     }
 
     /** About how many bytes of the heap a reply holds. */
-    static long bytesOf(Reply reply) {
+    public static long bytesOf(Reply reply) {
         return bytesOf(reply, OBJECT_BYTES);
     }
 
     /** About how many bytes a reply is in RESP. */
-    static long wireBytesOf(Reply reply) {
+    public static long wireBytesOf(Reply reply) {
         return bytesOf(reply, HEADER_BYTES);
     }
 
@@ -135,7 +135,7 @@ final class ReplyWriter {
     }
 
     /** @param protocol 2 or 3 */
-    void write(Reply reply, int protocol) {
+    public void write(Reply reply, int protocol) {
         boolean isThree = protocol >= 3;
         switch (reply) {
             case Reply.Bulk bulk -> string('$', bulk.bytes());

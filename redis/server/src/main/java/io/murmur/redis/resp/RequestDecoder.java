@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not Netty's {@code RedisDecoder}: that makes an object of each token and joins them into arrays again, refuses neither a request of
  * any size nor any number of words, and knows no RESP3 to answer with. Not thread-safe.
  */
-final class RequestDecoder {
+public final class RequestDecoder {
 
     /**
      * How much there may be.
@@ -28,10 +28,10 @@ final class RequestDecoder {
      * @param wordBytes of one word
      * @param requestBytes of all words of a request, with {@link #WORD_OVERHEAD} each
      */
-    record Bounds(int words, int wordBytes, long requestBytes) {
+    public record Bounds(int words, int wordBytes, long requestBytes) {
 
         /** For who has not said who it is where that is asked for, as Redis has it. */
-        static final Bounds OF_STRANGERS = new Bounds(10, 16 << 10, 10 * (16 << 10));
+        public static final Bounds OF_STRANGERS = new Bounds(10, 16 << 10, 10 * (16 << 10));
     }
 
     /** Where long words are held. */
@@ -51,7 +51,7 @@ final class RequestDecoder {
     private static final String STRANGER = "unauthenticated ";
 
     /** A longer word needs room. */
-    static final int FIRST_PART = 64 << 10;
+    public static final int FIRST_PART = 64 << 10;
 
     private static final int LONGEST_NUMBER = 20;
     private static final byte[] EMPTY = {};

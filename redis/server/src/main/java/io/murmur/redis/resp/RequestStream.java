@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Requests of a client as their bytes come in, and the room that long ones take until they are answered. On the connection's loop. */
-final class RequestStream {
+public final class RequestStream {
 
     /** Whoever reads them. */
-    interface Listener {
+    public interface Listener {
 
         /** There is room for the next request, or it has been left out because there was none in time. */
         void goOn();
@@ -31,7 +31,7 @@ final class RequestStream {
     private @Nullable ByteBuf unread;
     private long bytes;
 
-    RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
+    public RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
         this.room = new BudgetShare(budget, loop, BudgetShare.Patience.LIMITED, new RoomListener(listener));
         this.decoder = new RequestDecoder(bounds, room::take);
         this.requests = new RequestQueue(decoder, listener::expect);
@@ -64,24 +64,23 @@ final class RequestStream {
     }
 
     /** Requests are bounded otherwise from now on. */
-    void goBy(RequestDecoder.Bounds bounds) {
+    public void goBy(RequestDecoder.Bounds bounds) {
         decoder.goBy(bounds);
     }
 
-    void add(ByteBufAllocator allocator, ByteBuf more) {
+    public void add(ByteBufAllocator allocator, ByteBuf more) {
         bytes += more.readableBytes();
         ByteBuf before = unread;
         unread = before == null ? more : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(allocator, before, more);
     }
 
     /** Returns how many bytes have come since the connection was opened. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Returns the next request; null when more bytes or room have to come first. */
-    @Nullable
-    CommandRequest next() throws ProtocolException {
+    public @Nullable CommandRequest next() throws ProtocolException {
         CommandRequest request = requests.next(unread);
         if (request != null && request.longBytes() > 0) {
             room.hasCome();
@@ -90,31 +89,31 @@ final class RequestStream {
     }
 
     /** Returns whether anything that has come has not been taken, whole or not. */
-    boolean hasMore() {
+    public boolean hasMore() {
         return unread != null || requests.areAhead();
     }
 
-    boolean isWaitingForRoom() {
+    public boolean isWaitingForRoom() {
         return room.isWaiting();
     }
 
     /** Returns how many bytes have come and have not been taken. */
-    long unreadBytes() {
+    public long unreadBytes() {
         return unread == null ? 0 : unread.readableBytes() + decoder.heldBytes();
     }
 
     /** A request will not be done. */
-    void refused(CommandRequest request) {
+    public void refused(CommandRequest request) {
         room.give(request.longBytes());
     }
 
     /** A request has been answered. */
-    void answered(long longBytes, long tookNanos) {
+    public void answered(long longBytes, long tookNanos) {
         room.answered(longBytes, tookNanos);
     }
 
     /** Releases the bytes that have been read, or all. */
-    void release(boolean all) {
+    public void release(boolean all) {
         if (unread != null && (all || !unread.isReadable())) {
             unread.release();
             unread = null;
@@ -122,7 +121,7 @@ final class RequestStream {
     }
 
     /** @param unansweredBytes of long requests that will not be answered */
-    void close(long unansweredBytes) {
+    public void close(long unansweredBytes) {
         requests.clear();
         release(true);
         room.close(unansweredBytes);

@@ -77,16 +77,16 @@ final class CommandClock {
             failures = 1;
             statistics.failed(failed.text());
         }
-        ResolvedCommand resolved = command.resolved;
+        ResolvedCommand resolved = command.resolved();
         if (resolved == null) {
             return;
         }
         if (isWatched) {
             netBytes = resolved.request().wireBytes() + ReplyWriter.wireBytesOf(reply);
         }
-        if (!command.isBeginning) {
+        if (!command.isInHandler()) {
             look();
-            ran(resolved, 1, lastNanos - command.beganNanos - session.takeWaitedNanos(), failures);
+            ran(resolved, 1, lastNanos - command.beganNanos() - session.takeWaitedNanos(), failures);
         } else if (!isQueued) {
             row = resolved;
             rowCalls++;

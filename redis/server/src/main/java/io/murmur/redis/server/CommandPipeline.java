@@ -122,7 +122,7 @@ final class CommandPipeline {
 
     /** Counts what is kept on a command's account until its answer leaves. */
     private void hold(PendingCommand command, long bytes) {
-        command.heldBytes += bytes;
+        command.hold(bytes);
         heldBytes += bytes;
     }
 
@@ -134,15 +134,13 @@ final class CommandPipeline {
         }
         while (!pending.isEmpty()) {
             PendingCommand first = pending.peek();
-            Reply reply = first.reply;
-            if (reply == null) {
+            if (!first.isComplete()) {
                 return;
             }
             pending.remove();
-            heldBytes -= first.heldBytes;
-            first.behind.run();
-            // What tells of subscriptions is no answer, which a client may not want.
-            if (first.isHeard || reply instanceof Reply.Series) {
+            heldBytes -= first.heldBytes();
+            Reply reply = first.deliver();
+            if (reply != null) {
                 long before = answers.bytes();
                 answers.write(reply, session.protocol());
                 long size = answers.bytes() - before;
@@ -156,9 +154,7 @@ final class CommandPipeline {
     long unansweredBytes() {
         long bytes = 0;
         for (PendingCommand each : pending) {
-            bytes += each.reply == null && each.resolved != null
-                    ? each.resolved.request().wireBytes()
-                    : 0;
+            bytes += each.isComplete() ? 0 : each.wireBytes();
         }
         return bytes;
     }
@@ -166,8 +162,8 @@ final class CommandPipeline {
     /** Returns the bytes of long requests that will not be answered, since the client has gone. */
     long unansweredRoomBytes() {
         return pending.stream()
-                .filter(each -> each.reply == null)
-                .mapToLong(each -> each.roomBytes)
+                .filter(each -> !each.isComplete())
+                .mapToLong(PendingCommand::roomBytes)
                 .sum();
     }
 }

@@ -132,10 +132,10 @@ final class CommandResolver {
 
     /** Returns where to go instead, when this took so long that this node was frozen or cut off, and the client routes by itself. */
     private Reply orElsewhere(PendingCommand command, Reply.Failed failed) {
-        ResolvedCommand resolved = command.resolved;
+        ResolvedCommand resolved = command.resolved();
         if (resolved == null
                 || resolved.keys().length == 0
-                || !server.pauses().areLongEnough(System.nanoTime() - command.beganNanos)) {
+                || !server.pauses().areLongEnough(System.nanoTime() - command.beganNanos())) {
             return failed;
         }
         String moved =

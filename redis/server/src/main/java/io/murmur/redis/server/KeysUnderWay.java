@@ -21,14 +21,10 @@ final class KeysUnderWay {
         unnoted.add(command);
     }
 
-    /** A command has its {@link PendingCommand#reply}. */
+    /** Forgets the keys of a command that has completed. */
     void ended(PendingCommand command) {
-        if (command.areKeysNoted) {
-            for (int key : command.keys()) {
-                keysOf(command).remove(key);
-            }
-        }
-        while (!unnoted.isEmpty() && unnoted.peek().reply != null) {
+        command.removeKeysFrom(keysOf(command));
+        while (!unnoted.isEmpty() && unnoted.peek().isComplete()) {
             unnoted.remove();
         }
     }
@@ -48,14 +44,11 @@ final class KeysUnderWay {
 
     private boolean noteAll() {
         for (PendingCommand first = unnoted.peek(); first != null; first = unnoted.peek()) {
-            if (first.reply == null) {
+            if (!first.isComplete()) {
                 if (read.size() + written.size() + first.keys().length > MOST) {
                     return false;
                 }
-                first.areKeysNoted = true;
-                for (int key : first.keys()) {
-                    keysOf(first).add(key);
-                }
+                first.addKeysTo(keysOf(first));
             }
             unnoted.remove();
         }

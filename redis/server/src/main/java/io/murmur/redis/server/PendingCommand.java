@@ -2,73 +2,139 @@ package io.murmur.redis.server;
 
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ResolvedCommand;
+import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Command that has begun, and its answer when that is there. */
+/** A command in a connection's pipeline, and its reply once there is one. Confined to the connection's event loop. */
 final class PendingCommand implements Consumer<Reply> {
 
-    /** Null for what never began. */
-    final @Nullable ResolvedCommand resolved;
+    private static final Runnable NO_TASK = () -> {};
 
-    /** Whether the client wants the answer. */
-    final boolean isHeard;
+    private final @Nullable ResolvedCommand resolved;
+    private final boolean isReplyWanted;
+    private final long beganNanos;
+    private final long roomBytes;
+    private final Runnable task;
+    private final BiConsumer<PendingCommand, Reply> onReply;
+    private @Nullable Reply reply;
+    private long heldBytes;
+    private boolean isInHandler = true;
+    private boolean areKeysNoted;
 
-    final long beganNanos;
-
-    /** Of a long request, until it is answered. */
-    final long roomBytes;
-
-    /** What is to be done when its answer has left. */
-    final Runnable behind;
-
-    private final BiConsumer<PendingCommand, Reply> ended;
-
-    @Nullable
-    Reply reply;
-
-    long heldBytes;
-    boolean isBeginning = true;
-
-    /** Whether {@link KeysUnderWay} has them. */
-    boolean areKeysNoted;
-
-    /** @param ended told the answer */
+    /**
+     * @param resolved the command, or null for a request that was rejected before it began
+     * @param isReplyWanted false if the client has turned replies off
+     */
     PendingCommand(
             @Nullable ResolvedCommand resolved,
-            boolean isHeard,
+            boolean isReplyWanted,
             long beganNanos,
-            BiConsumer<PendingCommand, Reply> ended) {
+            BiConsumer<PendingCommand, Reply> onReply) {
         this.resolved = resolved;
-        this.isHeard = isHeard;
+        this.isReplyWanted = isReplyWanted;
         this.beganNanos = beganNanos;
         this.roomBytes = resolved == null ? 0 : resolved.request().longBytes();
-        this.ended = ended;
-        this.behind = () -> {};
+        this.onReply = onReply;
+        this.task = NO_TASK;
     }
 
-    /** Something that is to be done in its turn, and is no command. */
-    PendingCommand(Runnable behind) {
+    /** Creates a pipeline entry that is not a command: it runs {@code task} after all earlier replies. */
+    PendingCommand(Runnable task) {
         this.resolved = null;
-        this.isHeard = false;
+        this.isReplyWanted = false;
         this.beganNanos = 0;
         this.roomBytes = 0;
-        this.ended = (command, answer) -> {};
-        this.behind = behind;
+        this.onReply = (command, answer) -> {};
+        this.task = task;
         this.reply = Reply.SILENCE;
     }
 
     @Override
     public void accept(Reply answer) {
-        ended.accept(this, answer);
+        onReply.accept(this, answer);
+    }
+
+    /** Returns the command, or null if none began. */
+    @Nullable
+    ResolvedCommand resolved() {
+        return resolved;
+    }
+
+    long beganNanos() {
+        return beganNanos;
+    }
+
+    /** Returns the bytes that a long request takes from the request budget until it is answered. */
+    long roomBytes() {
+        return roomBytes;
+    }
+
+    /** Returns the size of the request on the wire, or 0 if no command began. */
+    long wireBytes() {
+        return resolved == null ? 0 : resolved.request().wireBytes();
+    }
+
+    /** Notes that the command's handler has returned, so that a reply from now on is asynchronous. */
+    void handlerReturned() {
+        isInHandler = false;
+    }
+
+    boolean isInHandler() {
+        return isInHandler;
+    }
+
+    /** Stores the reply until all earlier replies have been written. */
+    void complete(Reply answer) {
+        reply = answer;
+    }
+
+    boolean isComplete() {
+        return reply != null;
+    }
+
+    /**
+     * Runs the task, if any, and returns the reply to write, or null if the client does not want it. Subscription
+     * confirmations are written even when replies are off.
+     */
+    @Nullable
+    Reply deliver() {
+        task.run();
+        return isReplyWanted || reply instanceof Reply.Series ? reply : null;
+    }
+
+    /** Accounts for memory that stays in use until the reply is written. */
+    void hold(long bytes) {
+        heldBytes += bytes;
+    }
+
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Adds the hashes of the command's keys to {@code inFlight}. */
+    void addKeysTo(Collection<Integer> inFlight) {
+        areKeysNoted = true;
+        for (int key : keys()) {
+            inFlight.add(key);
+        }
+    }
+
+    /** Undoes {@link #addKeysTo}, if it was called. */
+    void removeKeysFrom(Collection<Integer> inFlight) {
+        if (areKeysNoted) {
+            for (Integer key : keys()) {
+                inFlight.remove(key);
+            }
+        }
     }
 
     boolean isWrite() {
         return resolved != null && !resolved.command().isReadOnly();
     }
 
-    /** Returns the hashes of its keys. */
+    /** Returns the hashes of the command's keys. */
     int[] keys() {
         return resolved == null ? new int[0] : resolved.keys();
     }

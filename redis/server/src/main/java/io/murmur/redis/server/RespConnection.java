@@ -110,7 +110,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.resolver = new CommandResolver(server, session, way);
         this.commandClock = new CommandClock(server.statistics(), session);
         this.answers = new ReplyStream(server, channel);
-        session.countIn(server.statistics());
+        session.recordWith(server.statistics()::newRecorder);
         session.tellWrites(server.tracking()::tracks);
     }
 
@@ -361,7 +361,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         call.begins(nowNanos);
         call.goOn(() -> session.transaction().run(next, call, server.queueRoom()));
         call.hasBegun();
-        begun.isBeginning = false;
+        begun.handlerReturned();
     }
 
     // ---- what leaves
@@ -370,7 +370,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private void answered(Reply reply) {
         PendingCommand refused =
                 new PendingCommand(null, session.takesNextAnswer(), commandClock.lastNanos(), this::ended);
-        refused.reply = reply;
+        refused.complete(reply);
         pipeline.addRefused(refused);
         commandClock.ended(refused, reply);
         pipeline.writeAnswered(refused, reply, answers, session);
@@ -382,9 +382,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void ended(PendingCommand command, Reply answer) {
         Reply reply = resolver.told(command, answer);
-        command.reply = reply;
+        command.complete(reply);
         pipeline.ended(command);
-        requests.answered(command.roomBytes, System.nanoTime() - command.beganNanos);
+        requests.answered(command.roomBytes(), System.nanoTime() - command.beganNanos());
         if (isClosed) {
             return;
         }

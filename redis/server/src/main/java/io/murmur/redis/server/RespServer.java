@@ -2,6 +2,8 @@ package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.redis.backend.ChangeBackend;
+import io.murmur.redis.command.CommandRights;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
@@ -75,18 +77,18 @@ public final class RespServer implements Clients {
     private static final int QUEUE_PART = 4;
 
     /** What the port asks of the node; from any thread, at once. */
-    public interface Host {
+    public interface Host extends CommandRights.CacheLookup {
 
         /** Who listens to what. */
         Channels channels();
 
         /** What tells of changes to keys. */
-        KeyTracking.Tracker tracker();
+        ChangeBackend tracker();
 
         /** The cache of whoever has not chosen another. */
         CacheSettings cache();
 
-        /** The cache that a session's key is in. */
+        @Override
         default CacheSettings cacheOf(ClientSession session, byte[] key) {
             return session.cache();
         }
@@ -178,8 +180,7 @@ public final class RespServer implements Clients {
     }
 
     /** The port; null where none is open. */
-    @Nullable
-    Channel listening() {
+    public @Nullable Channel listening() {
         return listening;
     }
 

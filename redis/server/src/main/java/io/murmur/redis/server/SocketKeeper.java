@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>The trade-off.</b> Some 50 MB of memory. So the process begins with the first connection that has stood for a second, and shorter ones are not handed
  * over. It is of no use where both end at once, as in a container that is killed. From any thread; needs epoll.
  */
-final class SocketKeeper {
+public final class SocketKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(SocketKeeper.class);
 
@@ -74,7 +74,7 @@ final class SocketKeeper {
      * @param listening the port of Redis clients; null while it is being opened
      * @param others the open connections to the node's other port, whose sockets are held as well
      */
-    SocketKeeper(Supplier<@Nullable Channel> listening, Supplier<Collection<Channel>> others) {
+    public SocketKeeper(Supplier<@Nullable Channel> listening, Supplier<Collection<Channel>> others) {
         this.listening = listening;
         this.others = others;
         thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
@@ -82,18 +82,18 @@ final class SocketKeeper {
     }
 
     /** Returns whether a process of its own can outlive the node's: not where that is the first one of a container. */
-    static boolean isOfUse() {
+    public static boolean isOfUse() {
         return ProcessHandle.current().pid() != 1;
     }
 
     /** Has the socket of a Redis client's connection held from about now on, until the connection is closed. */
-    void add(Channel client) {
+    public void add(Channel client) {
         clients.add(client);
         client.closeFuture().addListener(closed -> clients.remove(client));
     }
 
     /** From now on no process is started, nor missed: Ctrl-C ends it together with the node. It lets go of the port, which is to be closed. */
-    void nodeStops() {
+    public void nodeStops() {
         isNodeStopping = true;
         thread.execute(() -> {
             if (link != null) {
@@ -103,7 +103,7 @@ final class SocketKeeper {
     }
 
     /** Ends the process. What is still open is closed by it. */
-    void stop() {
+    public void stop() {
         thread.execute(() -> {
             if (link != null) {
                 link.close();

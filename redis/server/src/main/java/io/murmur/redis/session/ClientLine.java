@@ -1,6 +1,5 @@
 package io.murmur.redis.session;
 
-import io.murmur.redis.pubsub.Channels;
 import io.murmur.security.User;
 
 /**
@@ -61,7 +60,7 @@ public record ClientLine(
         }
     }
 
-    static ClientLine of(
+    public static ClientLine of(
             ClientSession session,
             long ageSeconds,
             long idleSeconds,
@@ -86,9 +85,9 @@ public record ClientLine(
                 session.tracking().target(),
                 session.clientLibrary(),
                 session.clientLibraryVersion(),
-                session.subscriptions().names(Channels.Kind.CHANNEL).size(),
-                session.subscriptions().names(Channels.Kind.PATTERN).size(),
-                session.subscriptions().names(Channels.Kind.SHARDED).size(),
+                session.subscriptions().names(Subscriptions.Kind.CHANNEL).size(),
+                session.subscriptions().names(Subscriptions.Kind.PATTERN).size(),
+                session.subscriptions().names(Subscriptions.Kind.SHARDED).size(),
                 session.transaction().size(),
                 session.transaction().bytes(),
                 session.transaction().watching(),

@@ -4,8 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.quorum.ChangeTracker;
-import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -16,6 +15,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -105,11 +105,11 @@ public final class ClientSession {
     private String masterName = "";
     private List<Key> expected = List.of();
     private int nextExpected;
-    private List<ChangeTracker.Written> newWrites = new ArrayList<>();
+    private List<ChangeBackend.Write> newWrites = new ArrayList<>();
     private Predicate<String> isTracked = cache -> false;
     private @Nullable Consumer<Boolean> unblocking;
     private @Nullable Runnable monitoring;
-    private @Nullable Statistics statistics;
+    private Function<ClientSession, CommandRecorder> recorders = session -> CommandRecorder.NONE;
     private long blockedNanos;
     private long waitedNanos;
 
@@ -226,7 +226,7 @@ public final class ClientSession {
     }
 
     /** Whether the command that is about to run is to be answered. */
-    boolean takesNextAnswer() {
+    public boolean takesNextAnswer() {
         boolean takes = answers == Answers.ALL && !isNextSilent;
         isNextSilent = false;
         return takes;
@@ -314,12 +314,12 @@ public final class ClientSession {
     public void wrote(Key key, Version version, int acknowledged) {
         writes.note(key, version, acknowledged);
         if (isTracked.test(ClearMark.cacheOf(key.cache()))) {
-            newWrites.add(new ChangeTracker.Written(key, version, acknowledged));
+            newWrites.add(new ChangeBackend.Write(key, version, acknowledged));
         }
     }
 
     /** @param tracked whether any client of this node wants to hear of writes to a cache, by its name */
-    void tellWrites(Predicate<String> tracked) {
+    public void tellWrites(Predicate<String> tracked) {
         isTracked = tracked;
     }
 
@@ -329,11 +329,11 @@ public final class ClientSession {
     }
 
     /** Returns what it has written since it was asked last, as far as anybody wants to hear of it. */
-    List<ChangeTracker.Written> takeNewWrites() {
+    public List<ChangeBackend.Write> takeNewWrites() {
         if (newWrites.isEmpty()) {
             return List.of();
         }
-        List<ChangeTracker.Written> all = newWrites;
+        List<ChangeBackend.Write> all = newWrites;
         newWrites = new ArrayList<>();
         return all;
     }
@@ -361,7 +361,7 @@ public final class ClientSession {
     }
 
     /** Returns for how long its last command has waited for something to come; asked again, 0. */
-    long takeWaitedNanos() {
+    public long takeWaitedNanos() {
         long waited = waitedNanos;
         waitedNanos = 0;
         return waited;
@@ -388,18 +388,18 @@ public final class ClientSession {
         return monitoring != null;
     }
 
-    /** Has its transactions and scripts counted in these. */
-    void countIn(Statistics ofPort) {
-        statistics = ofPort;
+    /** Sets the factory of recorders for this session's transactions and scripts. */
+    public void recordWith(Function<ClientSession, CommandRecorder> factory) {
+        recorders = factory;
     }
 
-    /** Where its transactions and scripts are counted; null for nowhere. */
-    public @Nullable Statistics statistics() {
-        return statistics;
+    /** Returns a recorder for one transaction or script. */
+    public CommandRecorder newRecorder() {
+        return recorders.apply(this);
     }
 
     /** Gives up what others hold for it. */
-    void end() {
+    public void end() {
         transaction.end();
         tracking.stop(this);
         if (monitoring != null) {
@@ -454,7 +454,7 @@ public final class ClientSession {
         }
 
         /** Whether the last write of a key was of this version or a later one. */
-        boolean has(Key key, Version version) {
+        public boolean has(Key key, Version version) {
             Write last = latest.get(key);
             return last != null && last.version().compareTo(version) >= 0;
         }

@@ -1,7 +1,5 @@
 package io.murmur.redis.session;
 
-import io.murmur.model.Slots;
-import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.Right;
@@ -11,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A command: what clients are told of it (COMMAND), what is checked before it runs, and what runs.
@@ -154,19 +153,9 @@ public record Command(
         return new Command(name, arity, all, keys, rights, since, summary, subcommands, handler);
     }
 
-    /** The same, done at one moment where all its keys are of one slot: the whole or nothing, and nobody sees a part. */
-    public Command together(Keyspace keyspace) {
-        Handler atOnce = call -> {
-            List<byte[]> all = keys.of(call.request());
-            if (call.isStaged() || all.stream().map(Slots::of).distinct().count() > 1) {
-                handler.run(call);
-                return;
-            }
-            ResolvedCommand resolved =
-                    new ResolvedCommand(this, call.request(), call.levels(), call.cache(), new int[0]);
-            keyspace.together(call, all, staged -> resolved.answerOn(staged, call.session()), call::answer);
-        };
-        return new Command(name, arity, flags, keys, rights, since, summary, subcommands, atOnce);
+    /** Returns a copy of this command whose handler is made by {@code wrapper} from this command. */
+    public Command wrappedBy(Function<Command, Handler> wrapper) {
+        return new Command(name, arity, flags, keys, rights, since, summary, subcommands, wrapper.apply(this));
     }
 
     /** Whether it does nothing itself. */

@@ -1,7 +1,6 @@
 package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -31,7 +30,7 @@ public final class CommandCall {
     private final Levels levels;
     private final CacheSettings cache;
     private final @Nullable CommandCall whole;
-    private final @Nullable StagedKeyspace staged;
+    private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> then;
     private boolean hasChanged;
     private boolean isBeginning;
@@ -45,12 +44,12 @@ public final class CommandCall {
         this(request, session, levels, session.cache(), null, null, then);
     }
 
-    CommandCall(ResolvedCommand command, ClientSession session, Consumer<Reply> then) {
+    public CommandCall(ResolvedCommand command, ClientSession session, Consumer<Reply> then) {
         this(command.request(), session, command.levels(), command.cache(), null, null, then);
     }
 
     /** A command of a transaction or a script, which works on staged keys. */
-    CommandCall(ResolvedCommand command, ClientSession session, StagedKeyspace staged, Consumer<Reply> then) {
+    CommandCall(ResolvedCommand command, ClientSession session, StagingArea staged, Consumer<Reply> then) {
         this(command.request(), session, command.levels(), command.cache(), null, staged, then);
     }
 
@@ -60,7 +59,7 @@ public final class CommandCall {
             Levels levels,
             CacheSettings cache,
             @Nullable CommandCall whole,
-            @Nullable StagedKeyspace staged,
+            @Nullable StagingArea staged,
             Consumer<Reply> then) {
         this.request = request;
         this.session = session;
@@ -94,9 +93,8 @@ public final class CommandCall {
         return staged != null;
     }
 
-    /** The keys that it works on, when it is one of a transaction or a script; null for those of the cluster. */
-    @Nullable
-    StagedKeyspace staged() {
+    /** Returns the stage of the enclosing transaction or script, or null for a command that runs on its own. */
+    public @Nullable StagingArea stage() {
         return staged;
     }
 
@@ -110,13 +108,13 @@ public final class CommandCall {
     }
 
     /** Its handler is about to run: whoever needs the time then need not look at the clock. */
-    void begins(long nowNanos) {
+    public void begins(long nowNanos) {
         isBeginning = true;
         beganNanos = nowNanos;
     }
 
     /** Its handler has run. */
-    void hasBegun() {
+    public void hasBegun() {
         isBeginning = false;
     }
 
@@ -130,7 +128,7 @@ public final class CommandCall {
      *
      * @throws CommandRefusal when it {@link #isGivenUp}: the step would bury what its client has written since
      */
-    long nanosOfWrite() {
+    public long nanosOfWrite() {
         long now = nanos();
         if (session.line().hasGivenUp(now)) {
             throw new CommandRefusal(GIVEN_UP);

@@ -59,7 +59,7 @@ public record KeyPlaces(
     }
 
     /** Returns the keys of a request, and its patterns, which begin as the keys do that they stand for. */
-    List<byte[]> withPatterns(List<byte[]> keys, CommandRequest request) {
+    public List<byte[]> withPatterns(List<byte[]> keys, CommandRequest request) {
         if (areAll()) {
             return keys;
         }

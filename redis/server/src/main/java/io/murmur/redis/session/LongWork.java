@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Threads for what would hold up everybody else on a loop: long scripts, and long lists that are sorted. */
-final class LongWork {
+public final class LongWork {
 
     private static final int MOST_WAITING = 1000;
 
@@ -36,7 +36,7 @@ final class LongWork {
      *
      * @throws CommandRefusal when too much waits already
      */
-    static <R> void of(CommandCall call, Supplier<R> work, Consumer<R> then) {
+    public static <R> void of(CommandCall call, Supplier<R> work, Consumer<R> then) {
         try {
             THREADS.execute(() -> {
                 Runnable next = result(work, then);

@@ -1,8 +1,6 @@
 package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.keyspace.StagedKeyspace;
-import io.murmur.redis.monitor.InnerCommands;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -18,12 +16,12 @@ import java.util.function.Consumer;
 public record ResolvedCommand(Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keys) {
 
     /** Returns whether it runs while no other of its connection does. */
-    boolean isAlone() {
+    public boolean isAlone() {
         return keys.length == 0 || !command.keys().areAll() || command.flags().contains(Command.Flag.BLOCKING);
     }
 
     /** Returns whether it ends the silence that a client has asked for: then it is answered. */
-    boolean isReplyOn() {
+    public boolean isReplyOn() {
         return command.name().equals("reset") || (command.name().equals("client|reply") && request.is(2, "on"));
     }
 
@@ -34,11 +32,11 @@ public record ResolvedCommand(Command command, CommandRequest request, Levels le
 
     /** Runs it as a part of another call. */
     public void run(CommandCall whole, Consumer<Reply> then) {
-        InnerCommands inner = new InnerCommands(whole.session());
+        CommandRecorder inner = whole.session().newRecorder();
         long beganNanos = System.nanoTime();
         CommandCall part = new CommandCall(this, whole.session(), reply -> {
             inner.add(this, false, System.nanoTime() - beganNanos, reply);
-            inner.tell();
+            inner.publish();
             then.accept(reply);
         });
         part.goOn(() -> command.handler().run(part));
@@ -48,9 +46,8 @@ public record ResolvedCommand(Command command, CommandRequest request, Levels le
      * Runs it on staged keys, and returns its answer.
      *
      * @param isOfScript whether a script asks for it, and not a transaction
-     * @throws StagedKeyspace.KeyMissing when it needs a key that is not among them
      */
-    public Reply runOn(StagedKeyspace staged, ClientSession session, boolean isOfScript) {
+    public Reply runOn(StagingArea staged, ClientSession session, boolean isOfScript) {
         long beganNanos = System.nanoTime();
         Reply reply = answerOn(staged, session);
         staged.commandsOf(session).add(this, isOfScript, System.nanoTime() - beganNanos, reply);
@@ -58,7 +55,7 @@ public record ResolvedCommand(Command command, CommandRequest request, Levels le
     }
 
     /** The same, of which nobody else is told. */
-    Reply answerOn(StagedKeyspace staged, ClientSession session) {
+    public Reply answerOn(StagingArea staged, ClientSession session) {
         Reply[] answer = {null};
         CommandCall call = new CommandCall(this, session, staged, reply -> answer[0] = reply);
         try {

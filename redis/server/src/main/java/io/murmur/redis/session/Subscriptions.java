@@ -1,7 +1,5 @@
 package io.murmur.redis.session;
 
-import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.pubsub.Channels.Kind;
 import io.murmur.redis.resp.CommandRefusal;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -9,8 +7,36 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Channels and patterns that a connection listens to; {@link Channels} changes them. On the connection's loop. */
+/** The channels and patterns that one connection subscribes to. Confined to the connection's event loop. */
 public final class Subscriptions {
+
+    /** How a connection listens. */
+    public enum Kind {
+        /** To a channel. */
+        CHANNEL("subscribe", "message"),
+        /** To all channels that match a pattern. */
+        PATTERN("psubscribe", "pmessage"),
+        /** To a channel of SPUBLISH. */
+        SHARDED("ssubscribe", "smessage");
+
+        private final String command;
+        private final String message;
+
+        Kind(String command, String message) {
+            this.command = command;
+            this.message = message;
+        }
+
+        /** The command that begins it. */
+        public String command() {
+            return command;
+        }
+
+        /** Returns the type of the push messages that such a subscription receives. */
+        public String message() {
+            return message;
+        }
+    }
 
     /** Of all kinds together. */
     private static final int MOST = 10_000;
@@ -50,7 +76,7 @@ public final class Subscriptions {
     }
 
     /** @throws CommandRefusal when there are too many */
-    void add(String name, Kind kind) {
+    public void add(String name, Kind kind) {
         if (size >= MOST) {
             throw new CommandRefusal("ERR a connection listens to at most " + MOST + " channels and patterns");
         }
@@ -61,7 +87,7 @@ public final class Subscriptions {
         return names.computeIfAbsent(kind, none -> new LinkedHashSet<>());
     }
 
-    void remove(String name, Kind kind) {
+    public void remove(String name, Kind kind) {
         size -= of(kind).remove(name) ? 1 : 0;
     }
 
@@ -70,7 +96,7 @@ public final class Subscriptions {
      *
      * @throws CommandRefusal when it listens, and could not tell the answer from messages
      */
-    void check(Command command) {
+    public void check(Command command) {
         if (areAny() && !WHILE_LISTENING.contains(command.name())) {
             throw new CommandRefusal("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");

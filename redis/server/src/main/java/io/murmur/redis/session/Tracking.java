@@ -5,7 +5,6 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.redis.pubsub.KeyTracking;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,6 +32,16 @@ public final class Tracking {
      */
     public record Terms(long target, @Nullable Set<String> prefixes, Choice choice, boolean isWithoutOwn) {}
 
+    /** The node-wide table of tracked keys, in which a tracking connection is registered. */
+    public interface Table {
+
+        /** Unregisters a connection. */
+        void stop(ClientSession session);
+
+        /** Schedules an invalidation for the time, in milliseconds since the Unix epoch, at which a value expires. */
+        void expires(Key key, long atMillis);
+    }
+
     private static final Version NOTHING = new Version(0, new NodeId(0, 0));
 
     /** Later than all others, since timestamps are compared unsigned. */
@@ -50,7 +59,7 @@ public final class Tracking {
     private final Set<Key> putOff = new HashSet<>();
 
     private @Nullable Terms terms;
-    private @Nullable KeyTracking keys;
+    private @Nullable Table keys;
     private boolean isCachingSaid;
     private boolean isTargetLost;
 
@@ -60,7 +69,7 @@ public final class Tracking {
     }
 
     /** @param tells who tells this connection from now on */
-    void start(Terms asked, KeyTracking tells) {
+    public void start(Terms asked, Table tells) {
         terms = asked;
         keys = tells;
         isCachingSaid = false;
@@ -103,12 +112,12 @@ public final class Tracking {
         return isTargetLost;
     }
 
-    void targetIsLost() {
+    public void targetIsLost() {
         isTargetLost = true;
     }
 
     /** Returns whether keys that a command reads are to be remembered; asked once for each command that runs. */
-    boolean takesKeysOf(Command command) {
+    public boolean takesKeysOf(Command command) {
         Terms asked = terms;
         if (asked == null
                 || command.name().startsWith("client|")
@@ -125,7 +134,7 @@ public final class Tracking {
      *
      * @param isFirst whether it has not done so since it was last told of that key, and what it finds will be known
      */
-    void asksFor(Key key, boolean isFirst) {
+    public void asksFor(Key key, boolean isFirst) {
         if (!isFirst) {
             // Of several answers any may be the oldest.
             found.remove(key);
@@ -142,7 +151,7 @@ public final class Tracking {
      *
      * @param version on which the answer rests; null for none
      */
-    void found(Key key, @Nullable Version version, Cell.@Nullable Live cell) {
+    public void found(Key key, @Nullable Version version, Cell.@Nullable Live cell) {
         if (keys != null) {
             Version now = version == null ? NOTHING : version;
             found.computeIfPresent(key, (ignored, oldest) -> oldest.isAfter(now) ? now : oldest);
@@ -151,7 +160,7 @@ public final class Tracking {
     }
 
     /** It has read or written a value, which may expire. */
-    void expires(Key key, Cell.@Nullable Live cell) {
+    public void expires(Key key, Cell.@Nullable Live cell) {
         if (keys != null && cell != null && cell.expiresAtMillis() != Cell.NEVER) {
             keys.expires(key, cell.expiresAtMillis());
         }
@@ -162,40 +171,40 @@ public final class Tracking {
      *
      * @param timeToLiveMillis 0 or less for none of its own
      */
-    void wrote(Key key, long timeToLiveMillis, Clock clock) {
+    public void wrote(Key key, long timeToLiveMillis, Clock clock) {
         if (keys != null && timeToLiveMillis > 0) {
             keys.expires(key, clock.wallMillis() + timeToLiveMillis);
         }
     }
 
     /** Returns whether all that it has read of a key lately was of this version or a later one. */
-    boolean hasFound(Key key, Version version) {
+    public boolean hasFound(Key key, Version version) {
         Version oldest = found.get(key);
         return oldest != null && !oldest.equals(NOT_ANSWERED) && oldest.compareTo(version) >= 0;
     }
 
     /** Returns whether a notice is to wait for the answer to a read of its key, until {@link #takesUp}. One does at most, so that those of a hot key do not pile up. */
-    boolean putsOff(Key key) {
+    public boolean putsOff(Key key) {
         return NOT_ANSWERED.equals(found.get(key)) && putOff.add(key);
     }
 
     /** The notice that was put off waits no more. */
-    void takesUp(Key key) {
+    public void takesUp(Key key) {
         putOff.remove(key);
     }
 
     /** It is told of a key, and keeps nothing of it any more. */
-    void forget(Key key) {
+    public void forget(Key key) {
         found.remove(key);
     }
 
     /** It may keep values of this cache from now on. */
-    void mayKeepFrom(String cache) {
+    public void mayKeepFrom(String cache) {
         caches.add(cache);
     }
 
     /** Returns whether it may keep values of a cache. */
-    boolean keepsFrom(String cache) {
+    public boolean keepsFrom(String cache) {
         return caches.contains(cache);
     }
 }

@@ -43,11 +43,11 @@ public final class Transaction {
             "monitor");
 
     /** Bytes that all connections have queued. From any thread. */
-    static final class Room {
+    public static final class Room {
         private final AtomicLong bytes = new AtomicLong();
         private final long most;
 
-        Room(long most) {
+        public Room(long most) {
             this.most = most;
         }
 
@@ -102,12 +102,12 @@ public final class Transaction {
     }
 
     /** Returns whether a command is queued, and not done. */
-    boolean takes(Command command) {
+    public boolean takes(Command command) {
         return isOpen && !NOT_QUEUED.contains(command.name());
     }
 
     /** Queues a command, or runs it. */
-    void run(ResolvedCommand command, CommandCall call, Room ofAll) {
+    public void run(ResolvedCommand command, CommandCall call, Room ofAll) {
         if (takes(command.command())) {
             call.answer(queue(command, ofAll));
         } else {
@@ -137,7 +137,7 @@ public final class Transaction {
     }
 
     /** A command was refused that was to be queued: EXEC will do nothing. */
-    void spoil() {
+    public void spoil() {
         isSpoiled = isOpen;
     }
 
@@ -152,7 +152,7 @@ public final class Transaction {
     }
 
     /** Returns the commands that are queued. */
-    List<ResolvedCommand> queued() {
+    public List<ResolvedCommand> queued() {
         return List.copyOf(queued);
     }
 

@@ -50,7 +50,7 @@ public record DumpedValue(byte[] value, long lastExpiresAtMillis) {
     }
 
     /** Returns what a key holds, to be written as Redis does. */
-    static RedisValue toRedis(Cell.Live held, long nowMillis) {
+    public static RedisValue toRedis(Cell.Live held, long nowMillis) {
         TaggedValue.Kind kind = TaggedValue.kindOf(held.value());
         return switch (kind) {
             case null -> new RedisValue.Text(held.value());

@@ -10,12 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** List that a key holds. */
-final class ElementList extends HeldCollection {
+public final class ElementList extends HeldCollection {
 
     private final List<Word> elements = new ArrayList<>();
 
     /** As {@link CollectionKeys.Reading}. */
-    static ElementList of(Cell.@Nullable Live cell, long nowMillis) {
+    public static ElementList of(Cell.@Nullable Live cell, long nowMillis) {
         ElementList list = new ElementList();
         WireReader in = content(cell, TaggedValue.Kind.LIST);
         while (in != null && in.remaining() > 0) {
@@ -30,7 +30,7 @@ final class ElementList extends HeldCollection {
     }
 
     @Override
-    int size() {
+    public int size() {
         return elements.size();
     }
 
@@ -40,22 +40,22 @@ final class ElementList extends HeldCollection {
     }
 
     /** Returns the elements, to read them. */
-    List<Word> elements() {
+    public List<Word> elements() {
         return elements;
     }
 
     /** Returns the elements, to change them. */
-    List<Word> changing() {
+    public List<Word> changing() {
         changed();
         return elements;
     }
 
-    void push(Word element, boolean isLeft) {
+    public void push(Word element, boolean isLeft) {
         changing().add(isLeft ? 0 : elements.size(), element);
     }
 
     /** Takes the first or the last element away. There must be one. */
-    Word pop(boolean isLeft) {
+    public Word pop(boolean isLeft) {
         return changing().remove(isLeft ? 0 : elements.size() - 1);
     }
 }

@@ -8,17 +8,17 @@ import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Hash that a key holds: fields, each with a value and perhaps an expiry of its own. */
-final class HashFields extends TimedParts<HashFields.Field> {
+public final class HashFields extends TimedParts<HashFields.Field> {
 
     /**
      * What a field holds.
      *
      * @param expiresAtMillis {@link Cell#NEVER} for no expiry
      */
-    record Field(byte[] value, long expiresAtMillis) {}
+    public record Field(byte[] value, long expiresAtMillis) {}
 
     /** As {@link CollectionKeys.Reading}; fields that have expired are not there. */
-    static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
+    public static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
         HashFields hash = new HashFields();
         WireReader in = content(cell, TaggedValue.Kind.HASH);
         while (in != null && in.remaining() > 0) {
@@ -31,7 +31,7 @@ final class HashFields extends TimedParts<HashFields.Field> {
     }
 
     /** @throws io.murmur.redis.resp.CommandRefusal when a key holds something else */
-    static void checkKind(Cell.@Nullable Live cell) {
+    public static void checkKind(Cell.@Nullable Live cell) {
         content(cell, TaggedValue.Kind.HASH);
     }
 
@@ -64,13 +64,13 @@ final class HashFields extends TimedParts<HashFields.Field> {
     }
 
     /** Returns the value of a field; null when it is not there. */
-    byte @Nullable [] value(Word name) {
+    public byte @Nullable [] value(Word name) {
         Field field = get(name);
         return field == null ? null : field.value;
     }
 
     /** Sets a field, and returns whether it is new. */
-    boolean put(Word name, byte[] value, long expiresAtMillis) {
+    public boolean put(Word name, byte[] value, long expiresAtMillis) {
         return put(name, new Field(value, expiresAtMillis));
     }
 }

@@ -13,34 +13,34 @@ import org.jspecify.annotations.Nullable;
  * Hash, set, sorted set or list that a key holds. It is one value: each change writes all of it, so that everything that holds for strings holds for it. A copy that is
  * changed has no effect until it is written.
  */
-abstract class HeldCollection {
+public abstract class HeldCollection {
 
     private boolean isChanged;
 
     /** What kind of value it is. */
     abstract TaggedValue.Kind kind();
 
-    abstract int size();
+    public abstract int size();
 
     abstract void write(WireWriter out);
 
     /** When the last of its parts expires; {@link Cell#NEVER} when not all do. */
-    long lastExpiresAtMillis() {
+    public long lastExpiresAtMillis() {
         return Cell.NEVER;
     }
 
     /** Whether a part of it can expire, and so be gone when it is looked at later. */
-    boolean mayPartsExpire() {
+    public boolean mayPartsExpire() {
         return false;
     }
 
     /** Returns a list to which each change of a part will be added: of fields and members that may expire, and none of others. */
-    List<PartChange> noteChanges() {
+    public List<PartChange> noteChanges() {
         return List.of();
     }
 
     /** Adds to that list no more. */
-    void noteNoMore() {}
+    public void noteNoMore() {}
 
     /** The key holds it without the parts that had expired: they are not told of any more. */
     void forgetExpired() {}
@@ -51,12 +51,12 @@ abstract class HeldCollection {
     }
 
     /** Whether something has changed since it was read or written. */
-    final boolean isChanged() {
+    public final boolean isChanged() {
         return isChanged;
     }
 
     /** Returns the value that a key is to hold. */
-    final byte[] value() {
+    public final byte[] value() {
         WireWriter out = new WireWriter();
         for (byte one : TaggedValue.header(kind())) {
             out.writeByte(one);

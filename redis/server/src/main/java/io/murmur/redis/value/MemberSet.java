@@ -9,13 +9,13 @@ import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Set that a key holds: members, each of which may expire. Besides its name only that time is held of one. */
-final class MemberSet extends TimedParts<Long> {
+public final class MemberSet extends TimedParts<Long> {
 
     /** One object for all members that never expire. */
     private static final Long NEVER = Cell.NEVER;
 
     /** As {@link CollectionKeys.Reading}; members that have expired are not there. */
-    static MemberSet of(Cell.@Nullable Live cell, long nowMillis) {
+    public static MemberSet of(Cell.@Nullable Live cell, long nowMillis) {
         MemberSet set = new MemberSet();
         boolean expires = cell != null && TaggedValue.kindOf(cell.value()) == Kind.EXPIRING_SET;
         WireReader in = content(cell, expires ? Kind.EXPIRING_SET : Kind.SET);
@@ -57,17 +57,17 @@ final class MemberSet extends TimedParts<Long> {
         return shared(millis);
     }
 
-    boolean contains(Word member) {
+    public boolean contains(Word member) {
         return get(member) != null;
     }
 
     /** Adds a member, and returns whether it is new; one that is there stays as it is. */
-    boolean add(Word member) {
+    public boolean add(Word member) {
         return !contains(member) && put(member, NEVER);
     }
 
     /** Adds a member that expires at this time, whatever was said of it before. */
-    void addUntil(Word member, long expiresAtMillis) {
+    public void addUntil(Word member, long expiresAtMillis) {
         put(member, shared(expiresAtMillis));
     }
 }

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sorted set that a key holds: members with scores, in the order of scores, and of bytes where these are equal. */
-final class ScoredMembers extends HeldCollection {
+public final class ScoredMembers extends HeldCollection {
 
     /** A member and its score, which is a number or an infinity. */
-    record Scored(Word member, double score) {}
+    public record Scored(Word member, double score) {}
 
     private static final Comparator<Scored> ORDER =
             Comparator.comparingDouble(Scored::score).thenComparing(Scored::member);
@@ -27,7 +27,7 @@ final class ScoredMembers extends HeldCollection {
     private @Nullable List<Scored> sorted;
 
     /** As {@link CollectionKeys.Reading}. */
-    static ScoredMembers of(Cell.@Nullable Live cell, long nowMillis) {
+    public static ScoredMembers of(Cell.@Nullable Live cell, long nowMillis) {
         ScoredMembers set = new ScoredMembers();
         WireReader in = content(cell, TaggedValue.Kind.SORTED_SET);
         while (in != null && in.remaining() > 0) {
@@ -38,7 +38,7 @@ final class ScoredMembers extends HeldCollection {
     }
 
     /** As {@link #of}; the members of a set have the score 1. */
-    static ScoredMembers ofAnySet(Cell.@Nullable Live cell, long nowMillis) {
+    public static ScoredMembers ofAnySet(Cell.@Nullable Live cell, long nowMillis) {
         if (cell == null || !ValueType.isSet(cell)) {
             return of(cell, nowMillis);
         }
@@ -53,7 +53,7 @@ final class ScoredMembers extends HeldCollection {
     }
 
     @Override
-    int size() {
+    public int size() {
         return scores.size();
     }
 
@@ -66,7 +66,7 @@ final class ScoredMembers extends HeldCollection {
     }
 
     /** Returns all in order. */
-    List<Scored> sorted() {
+    public List<Scored> sorted() {
         List<Scored> all = sorted;
         if (all == null) {
             all = new ArrayList<>(scores.size());
@@ -80,17 +80,16 @@ final class ScoredMembers extends HeldCollection {
     }
 
     /** Returns those for which this is so, in order. */
-    List<Scored> within(Predicate<Scored> range) {
+    public List<Scored> within(Predicate<Scored> range) {
         return sorted().stream().filter(range).toList();
     }
 
-    @Nullable
-    Double score(Word member) {
+    public @Nullable Double score(Word member) {
         return scores.get(member);
     }
 
     /** Sets a member's score, and returns whether it is new. */
-    boolean put(Word member, double score) {
+    public boolean put(Word member, double score) {
         // Redis forgets the sign of a zero.
         Double former = scores.put(member, score + 0.0);
         if (former == null || former != score) {
@@ -101,7 +100,7 @@ final class ScoredMembers extends HeldCollection {
     }
 
     /** Removes a member, and returns whether it was there. */
-    boolean remove(Word member) {
+    public boolean remove(Word member) {
         boolean was = scores.remove(member) != null;
         if (was) {
             changed();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <P> what is held of a part besides its name
  */
-abstract class TimedParts<P> extends HeldCollection {
+public abstract class TimedParts<P> extends HeldCollection {
 
     private final Map<Word, P> parts = new LinkedHashMap<>();
     private List<Word> expired = List.of();
@@ -45,24 +45,24 @@ abstract class TimedParts<P> extends HeldCollection {
     }
 
     @Override
-    final int size() {
+    public final int size() {
         return parts.size();
     }
 
     @Override
-    final long lastExpiresAtMillis() {
+    public final long lastExpiresAtMillis() {
         return mortal < parts.size()
                 ? Cell.NEVER
                 : parts.values().stream().mapToLong(this::expiry).max().orElse(Cell.NEVER);
     }
 
     @Override
-    final boolean mayPartsExpire() {
+    public final boolean mayPartsExpire() {
         return mortal > 0;
     }
 
     /** Returns the names of all parts. */
-    final List<Word> names() {
+    public final List<Word> names() {
         return List.copyOf(parts.keySet());
     }
 
@@ -70,12 +70,12 @@ abstract class TimedParts<P> extends HeldCollection {
         parts.forEach(what);
     }
 
-    final @Nullable P get(Word name) {
+    public final @Nullable P get(Word name) {
         return parts.get(name);
     }
 
     /** Returns when a part expires; null when it is not there. */
-    final @Nullable Long expiresAtMillis(Word name) {
+    public final @Nullable Long expiresAtMillis(Word name) {
         P part = parts.get(name);
         return part == null ? null : (Long) expiry(part);
     }
@@ -86,14 +86,14 @@ abstract class TimedParts<P> extends HeldCollection {
     }
 
     /** Has a part that is there expire at another time; {@link Cell#NEVER} for never. */
-    final void expireAt(Word name, long millis) {
+    public final void expireAt(Word name, long millis) {
         P next = expiringAt(Objects.requireNonNull(parts.get(name)), millis);
         replaced(
                 millis == Cell.NEVER ? PartChange.Kind.KEPT : PartChange.Kind.TIMED, name, next, parts.put(name, next));
     }
 
     /** Removes a part, and returns whether it was there. */
-    final boolean remove(Word name) {
+    public final boolean remove(Word name) {
         P former = parts.remove(name);
         return former != null && replaced(PartChange.Kind.REMOVED, name, null, former);
     }
@@ -108,7 +108,7 @@ abstract class TimedParts<P> extends HeldCollection {
     }
 
     @Override
-    final List<PartChange> noteChanges() {
+    public final List<PartChange> noteChanges() {
         List<PartChange> changes = new ArrayList<>();
         expired.forEach(name -> changes.add(new PartChange(PartChange.Kind.EXPIRED, name.bytes())));
         noted = changes;
@@ -121,7 +121,7 @@ abstract class TimedParts<P> extends HeldCollection {
     }
 
     @Override
-    final void noteNoMore() {
+    public final void noteNoMore() {
         noted = null;
     }
 }

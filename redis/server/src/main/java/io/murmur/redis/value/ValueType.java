@@ -5,7 +5,7 @@ import io.murmur.model.TaggedValue;
 import org.jspecify.annotations.Nullable;
 
 /** Names that Redis has for what a key holds, and for how it would hold it. */
-final class ValueType {
+public final class ValueType {
 
     /** As many parts as Redis keeps in one piece by default. */
     private static final int FEW = 128;
@@ -16,13 +16,13 @@ final class ValueType {
     private ValueType() {}
 
     /** Whether it is a set, of whatever form. */
-    static boolean isSet(Cell.Live found) {
+    public static boolean isSet(Cell.Live found) {
         TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
         return kind == TaggedValue.Kind.SET || kind == TaggedValue.Kind.EXPIRING_SET;
     }
 
     /** As TYPE answers it. */
-    static String name(Cell.@Nullable Live found) {
+    public static String name(Cell.@Nullable Live found) {
         if (found == null) {
             return "none";
         }
@@ -37,7 +37,7 @@ final class ValueType {
     }
 
     /** As OBJECT ENCODING answers it; null for a string. */
-    static @Nullable String encoding(Cell.Live found) {
+    public static @Nullable String encoding(Cell.Live found) {
         TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
         return switch (kind) {
             case null -> null;

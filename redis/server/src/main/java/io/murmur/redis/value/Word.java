@@ -3,7 +3,7 @@ package io.murmur.redis.value;
 import java.util.Arrays;
 
 /** Bytes that are a field of a hash, or a member of a set. Ordered as Redis orders them: byte by byte, without signs. */
-record Word(byte[] bytes) implements Comparable<Word> {
+public record Word(byte[] bytes) implements Comparable<Word> {
 
     @Override
     public int compareTo(Word other) {

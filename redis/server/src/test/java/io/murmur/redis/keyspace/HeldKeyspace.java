@@ -155,7 +155,7 @@ public final class HeldKeyspace implements Keyspace {
                 isDone = true;
                 staged.afterwards().forEach(Runnable::run);
             } catch (StagedKeyspace.KeyMissing e) {
-                all.addAll(e.keys);
+                all.addAll(e.keys());
                 continue;
             }
             Iterator<Key> each = all.iterator();

@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
-import io.murmur.node.SecurityFiles;
-import io.murmur.quorum.ChangeTracker;
+import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.pubsub.KeyTracking;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -22,8 +20,11 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPlaces;
+import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
+import io.murmur.security.SecuritySettings;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.SystemClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,7 +32,10 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -126,18 +131,21 @@ class RespConnectionTest {
             }
 
             @Override
-            public KeyTracking.Tracker tracker() {
-                return new KeyTracking.Tracker() {
+            public ChangeBackend tracker() {
+                return new ChangeBackend() {
+                    @Override
+                    public void listen(Listener listener) {}
+
                     @Override
                     public void track(String cache, Runnable then) {
                         then.run();
                     }
 
                     @Override
-                    public void end() {}
+                    public void stopIf(BooleanSupplier isIdle) {}
 
                     @Override
-                    public void written(List<ChangeTracker.Written> writes, Runnable then) {
+                    public void written(List<Write> writes, Runnable then) {
                         then.run();
                     }
                 };
@@ -164,6 +172,22 @@ class RespConnectionTest {
             }
         };
         return new RespServer(host, commands, new Statistics(commands), security, maxConnections, room, ofServer);
+    }
+
+    private static Security openSecurity(Path folder) throws Exception {
+        CertificateBuilder certificates = new CertificateBuilder().ecp256();
+        X509Bundle root = certificates.copy().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
+        X509Bundle own = certificates.subject("CN=a").addSanIpAddress("127.0.0.1").buildIssuedBy(root);
+        Path trust = Files.writeString(folder.resolve("ca.pem"), root.getCertificatePEM());
+        String password = SecretHash.OfPassword.make("secret", 1000).text();
+        String users = "- name: alice\n  password: " + password + "\n  rights: { \"*\": [read, write] }\n";
+        SecuritySettings files = new SecuritySettings(
+                Files.writeString(folder.resolve("a.pem"), own.getCertificatePEM()),
+                Files.writeString(folder.resolve("a.key"), own.getPrivateKeyPEM()),
+                trust,
+                trust,
+                Files.writeString(folder.resolve("users.yaml"), users));
+        return Security.open(files, "a", new SystemClock());
     }
 
     private void begin(CommandCall call) {
@@ -317,7 +341,7 @@ class RespConnectionTest {
 
     @Test
     void aStrangersKeysAreNotLookedAt(@TempDir Path folder) throws Exception {
-        try (Security security = new SecurityFiles(folder).opened()) {
+        try (Security security = openSecurity(folder)) {
             EmbeddedChannel stranger = new EmbeddedChannel();
             RespConnection connection = server(10, security).connection(stranger);
             stranger.pipeline().addLast(connection);
@@ -817,7 +841,7 @@ class RespConnectionTest {
 
     @Test
     void aStrangerHasSoLongToSayWhoItIsAndSoHasWhoBecomesOne(@TempDir Path folder) throws Exception {
-        try (Security security = new SecurityFiles(folder).opened()) {
+        try (Security security = openSecurity(folder)) {
             EmbeddedChannel stranger = new EmbeddedChannel();
             stranger.freezeTime();
             RespConnection connection = server(10, security).connection(stranger);

@@ -2,7 +2,7 @@ package io.murmur.redis.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.redis.pubsub.Channels.Kind;
+import io.murmur.redis.session.Subscriptions.Kind;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionsTest {

@@ -11,7 +11,6 @@ import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.server.RespServer;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
@@ -44,7 +43,7 @@ public final class AclCommands implements CommandGroup {
 
     private final Supplier<Commands> commands;
     private final Supplier<Statistics> statistics;
-    private final RespServer.Host host;
+    private final CommandRights.CacheLookup host;
     private final @Nullable Security security;
     private final SecureRandom random = new SecureRandom();
 
@@ -57,7 +56,7 @@ public final class AclCommands implements CommandGroup {
     public AclCommands(
             Supplier<Commands> commands,
             Supplier<Statistics> statistics,
-            RespServer.Host host,
+            CommandRights.CacheLookup host,
             @Nullable Security security) {
         this.commands = commands;
         this.statistics = statistics;

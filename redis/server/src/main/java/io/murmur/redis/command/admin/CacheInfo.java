@@ -1,10 +1,10 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.engine.KeyCount;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
-import io.murmur.quorum.CacheUse;
 import io.murmur.redis.backend.CacheCounts;
+import io.murmur.redis.backend.NodeFacts.StoredKeys;
+import io.murmur.redis.backend.NodeFacts.Usage;
 import io.murmur.security.Right;
 import io.murmur.security.User;
 import java.util.List;
@@ -24,8 +24,8 @@ record CacheInfo(
         Caches caches,
         CacheSettings own,
         @Nullable User user,
-        Map<String, KeyCount> counts,
-        Map<String, CacheUse> uses,
+        Map<String, StoredKeys> counts,
+        Map<String, Usage> uses,
         Map<String, CacheCounts> sinceReset) {
 
     /** Returns the budget of the client's cache. */
@@ -67,7 +67,7 @@ record CacheInfo(
 
     /** Adds the client's cache as the one database; nothing when it has no keys, as Redis does. */
     void addKeyspace(Map<String, Object> lines) {
-        KeyCount keys = held(own);
+        StoredKeys keys = held(own);
         if (keys.keys() > 0) {
             lines.put(
                     "db0", "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
@@ -77,12 +77,12 @@ record CacheInfo(
     /** Of a bounded cache it is the figure that eviction goes by. */
     private long bytes(CacheSettings cache) {
         return caches.isBounded(cache)
-                ? uses.getOrDefault(cache.name(), CacheUse.NONE).bytes()
+                ? uses.getOrDefault(cache.name(), Usage.NONE).bytes()
                 : held(cache).bytes();
     }
 
-    private KeyCount held(CacheSettings cache) {
-        return counts.getOrDefault(cache.name(), KeyCount.NONE);
+    private StoredKeys held(CacheSettings cache) {
+        return counts.getOrDefault(cache.name(), StoredKeys.NONE);
     }
 
     private List<CacheSettings> readable() {

@@ -45,13 +45,13 @@ final class ConfigTable {
         SortedMap<String, String> table = new TreeMap<>(LAYOUT);
         table.put("appendfsync", cache.durability() == Durability.FSYNC ? "always" : "everysec");
         table.put("appendonly", "yes");
-        table.put("bind", facts.host());
+        table.put("bind", facts.profile().host());
         table.put("cluster-enabled", "yes");
         table.put("cluster-require-full-coverage", "no");
         table.put("daemonize", "no");
         table.put("databases", "1");
-        table.put("dir", facts.data().toAbsolutePath().normalize().toString());
-        table.put("io-threads", Integer.toString(facts.shards()));
+        table.put("dir", facts.profile().data().toAbsolutePath().normalize().toString());
+        table.put("io-threads", Integer.toString(facts.profile().shards()));
         table.put("latency-tracking", "yes");
         table.put("latency-tracking-info-percentiles", "50 99 99.9");
         table.put("maxclients", Integer.toString(clients.maxCount()));
@@ -61,7 +61,7 @@ final class ConfigTable {
         table.put("min-replicas-to-write", "0");
         table.put(EVENTS, KeyEvent.letters(cache.events()));
         table.put("port", Integer.toString(facts.respPort()));
-        table.put("proto-max-bulk-len", Integer.toString(facts.maxValueBytes()));
+        table.put("proto-max-bulk-len", Integer.toString(facts.profile().limits().maxValueBytes()));
         table.put("replica-read-only", "no");
         table.put("requirepass", "");
         table.put("save", "");

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.quorum.CacheUse;
 import io.murmur.redis.backend.CacheCounts;
+import io.murmur.redis.backend.NodeFacts.Usage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +14,11 @@ import java.util.function.Supplier;
  */
 final class CountsBaseline {
 
-    private final Supplier<CompletableFuture<Map<String, CacheUse>>> uses;
+    private final Supplier<CompletableFuture<Map<String, Usage>>> uses;
     private final AtomicReference<Map<String, CacheCounts>> baseline = new AtomicReference<>(Map.of());
 
     /** @param uses asks the shards how each cache has been used */
-    CountsBaseline(Supplier<CompletableFuture<Map<String, CacheUse>>> uses) {
+    CountsBaseline(Supplier<CompletableFuture<Map<String, Usage>>> uses) {
         this.uses = uses;
     }
 
@@ -47,7 +47,7 @@ final class CountsBaseline {
     private CompletableFuture<Map<String, CacheCounts>> counts() {
         return uses.get().thenApply(all -> {
             Map<String, CacheCounts> counts = new HashMap<>();
-            all.forEach((cache, use) -> counts.put(cache, CacheCounts.of(use)));
+            all.forEach((cache, use) -> counts.put(cache, use.counts()));
             return counts;
         });
     }

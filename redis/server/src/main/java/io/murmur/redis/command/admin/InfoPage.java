@@ -6,9 +6,9 @@ import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.monitor.CommandTimes;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.monitor.Throughput;
-import io.murmur.redis.pubsub.Channels.Kind;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.session.ClientLine;
+import io.murmur.redis.session.Subscriptions.Kind;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.Collection;
@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** INFO: the fields that tools read, under Redis' names, as far as there is such a thing here. */
-final class InfoPage {
+public final class InfoPage {
 
     /** Whose commands these are, at least. Clients go by it: Jedis keeps values from 7.4 on. */
-    static final String REDIS_VERSION = "7.4.0";
+    public static final String REDIS_VERSION = "7.4.0";
 
     private static final List<String> USUAL = List.of(
             "server",
@@ -127,23 +127,23 @@ final class InfoPage {
                 ManagementFactory.getRuntimeMXBean().getUptime());
         lines.put("redis_version", REDIS_VERSION);
         lines.put("redis_mode", "cluster");
-        lines.put("murmur_version", facts.release());
-        lines.put("murmur_cluster", facts.cluster());
-        lines.put("murmur_node", facts.name());
+        lines.put("murmur_version", facts.profile().release());
+        lines.put("murmur_cluster", facts.profile().cluster());
+        lines.put("murmur_node", facts.profile().name());
         lines.put(
                 "os",
                 System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
                         + System.getProperty("os.arch"));
         lines.put("arch_bits", 64);
         lines.put("process_id", ProcessHandle.current().pid());
-        lines.put("run_id", RedisTopology.id(facts.id()));
+        lines.put("run_id", RedisTopology.id(facts.profile().id()));
         lines.put("tcp_port", facts.respPort());
-        lines.put("server_time_usec", facts.wallMillis() * 1000);
+        lines.put("server_time_usec", facts.clock().wallMillis() * 1000);
         lines.put("uptime_in_seconds", uptime);
         lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));
         lines.put("executable", ProcessHandle.current().info().command().orElse(""));
         lines.put("config_file", "");
-        lines.put("io_threads_active", facts.shards() > 1 ? 1 : 0);
+        lines.put("io_threads_active", facts.profile().shards() > 1 ? 1 : 0);
     }
 
     private void clients(Map<String, Object> lines) {
@@ -236,7 +236,7 @@ final class InfoPage {
         lines.put("role", "master");
         lines.put("connected_slaves", 0);
         lines.put("master_failover_state", "no-failover");
-        lines.put("master_replid", RedisTopology.id(facts.id()));
+        lines.put("master_replid", RedisTopology.id(facts.profile().id()));
         lines.put("master_repl_offset", 0);
     }
 

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.engine.KeyCount;
 import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.NodeFacts.StoredKeys;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.ServerWords;
@@ -143,7 +143,7 @@ public final class MemoryCommands implements CommandGroup {
         String cache = call.session().cache().name();
         ServerWords.when(
                 facts.keys()
-                        .thenApply(counts -> counts.getOrDefault(cache, KeyCount.NONE))
+                        .thenApply(counts -> counts.getOrDefault(cache, StoredKeys.NONE))
                         .thenCombine(clients.get().seen(), (keys, lines) -> {
                             long ofClients = lines.stream()
                                     .mapToLong(ClientLine::heldBytes)

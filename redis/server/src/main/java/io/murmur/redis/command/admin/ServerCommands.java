@@ -2,10 +2,10 @@ package io.murmur.redis.command.admin;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.KeyEvent;
-import io.murmur.node.CacheAdmin;
-import io.murmur.quorum.CacheUse;
 import io.murmur.redis.backend.CacheCounts;
+import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.NodeFacts.Usage;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.ServerWords;
@@ -37,20 +37,20 @@ public final class ServerCommands implements CommandGroup {
     private final NodeFacts facts;
     private final Supplier<Clients> clients;
     private final Supplier<Statistics> statistics;
-    private final CacheAdmin caches;
+    private final ClusterBackend cluster;
     private final CountsBaseline baseline;
 
     /**
      * @param clients asked when a command comes
      * @param statistics asked when a command comes
-     * @param caches changes the budget of a connection's cache
+     * @param cluster changes the budget of a connection's cache
      */
     public ServerCommands(
-            NodeFacts facts, Supplier<Clients> clients, Supplier<Statistics> statistics, CacheAdmin caches) {
+            NodeFacts facts, Supplier<Clients> clients, Supplier<Statistics> statistics, ClusterBackend cluster) {
         this.facts = facts;
         this.clients = clients;
         this.statistics = statistics;
-        this.caches = caches;
+        this.cluster = cluster;
         this.baseline = new CountsBaseline(facts::uses);
     }
 
@@ -111,7 +111,7 @@ public final class ServerCommands implements CommandGroup {
     }
 
     private String lolwut() {
-        return "Murmur " + facts.release() + ", a cache without a leader\n";
+        return "Murmur " + facts.profile().release() + ", a cache without a leader\n";
     }
 
     private void info(CommandCall call) {
@@ -121,7 +121,7 @@ public final class ServerCommands implements CommandGroup {
             sections.add(request.text(place).toLowerCase(Locale.ROOT));
         }
         ClientSession session = call.session();
-        CompletableFuture<Map<String, CacheUse>> inUse = facts.uses();
+        CompletableFuture<Map<String, Usage>> inUse = facts.uses();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
         CompletableFuture<CacheInfo> ofCache = facts.keys()
                 .thenCompose(keys -> inUse.thenCombine(
@@ -140,7 +140,7 @@ public final class ServerCommands implements CommandGroup {
     }
 
     private void time(CommandCall call) {
-        long millis = facts.wallMillis();
+        long millis = facts.clock().wallMillis();
         call.answer(new Reply.Items(List.of(
                 ServerWords.bulk(Long.toString(millis / 1000)),
                 ServerWords.bulk(Long.toString(millis % 1000 * 1000)))));
@@ -219,12 +219,11 @@ public final class ServerCommands implements CommandGroup {
             call.answer(Reply.OK);
             return;
         }
-        caches.set(cache.name(), said)
-                .whenCompleteAsync(
-                        (changed, failure) -> call.goOn(() -> {
-                            if (failure != null) {
-                                throw new CommandRefusal("ERR CONFIG SET failed - "
-                                        + CacheAdmin.Refused.of(failure).getMessage());
+        cluster.alterCache(cache.name(), said)
+                .thenAcceptAsync(
+                        failure -> call.goOn(() -> {
+                            if (failure.isPresent()) {
+                                throw new CommandRefusal("ERR CONFIG SET failed - " + failure.get());
                             }
                             ofNode.forEach(Runnable::run);
                             call.answer(Reply.OK);

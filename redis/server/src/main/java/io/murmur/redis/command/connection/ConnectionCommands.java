@@ -30,11 +30,13 @@ public final class ConnectionCommands implements CommandGroup {
 
     private final Caches caches;
     private final Supplier<Channels> channels;
+    private final Supplier<Statistics> statistics;
     private final @Nullable Security security;
 
     /** @param security null where whoever comes may do anything */
-    public ConnectionCommands(Caches caches, @Nullable Security security, Supplier<Channels> channels) {
+    public ConnectionCommands(Caches caches, @Nullable Security security, Supplier<Channels> channels, Supplier<Statistics> statistics) {
         this.channels = channels;
+        this.statistics = statistics;
         this.caches = caches;
         this.security = security;
     }

@@ -7,7 +7,7 @@ import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.ServerWords;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.pubsub.Channels.Kind;
+import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;

@@ -63,7 +63,7 @@ public final class BitCommands implements CommandGroup {
                                 "Puts strings together bit by bit, and stores the result.",
                                 this::operate)
                         .with(Flag.DENYOOM)
-                        .together(keyspace),
+                        .wrappedBy(keyspace::atomically),
                 Command.changing(
                                 "bitfield",
                                 -2,

@@ -5,6 +5,7 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Waiters;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /** All commands that work on keys and what they hold. */
@@ -17,12 +18,17 @@ public final class DataCommands {
      *
      * @param mostBytes of a value
      * @param waiters those who wait for keys to be written
+     * @param accessCounts for {@code OBJECT FREQ}: how often a key was accessed, or a negative number if unknown
      * @param random for any thread
      */
-    public static List<CommandGroup> of(Keyspace keys, int mostBytes, Waiters waiters, RandomGenerator random) {
+    public static List<CommandGroup> of(
+            Keyspace keys,
+            int mostBytes,
+            Waiters waiters,
+            ToLongFunction<byte[]> accessCounts,
+            RandomGenerator random) {
         return List.of(
                 new StringCommands(keys, mostBytes),
-                new LaterStringCommands(keys, mostBytes),
                 new BitCommands(keys, mostBytes),
                 new HashCommands(keys, random),
                 new FieldExpiryCommands(keys),
@@ -36,7 +42,7 @@ public final class DataCommands {
                 new BlockingCommands(keys, waiters, CommandFamily.LIST),
                 new BlockingCommands(keys, waiters, CommandFamily.SORTED_SET),
                 new ExpiryCommands(keys),
-                new KeyCommands(keys),
+                new KeyCommands(keys, accessCounts),
                 new DumpCommands(keys),
                 new ScanCommands(keys, random),
                 new SortCommands(keys));

@@ -6,7 +6,6 @@ import io.murmur.quorum.ChangeFunction.Step;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** DEL, EXISTS, RENAME, COPY, OBJECT and the like: keys, whatever they hold. */
@@ -29,9 +29,12 @@ public final class KeyCommands implements CommandGroup {
     private static final String NO_SUCH_KEY = "ERR no such key";
 
     private final Keyspace keyspace;
+    private final ToLongFunction<byte[]> accessCounts;
 
-    public KeyCommands(Keyspace keyspace) {
+    /** @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted */
+    public KeyCommands(Keyspace keyspace, ToLongFunction<byte[]> accessCounts) {
         this.keyspace = keyspace;
+        this.accessCounts = accessCounts;
     }
 
     @Override
@@ -55,9 +58,9 @@ public final class KeyCommands implements CommandGroup {
                         .with(Flag.FAST),
                 Command.changing("copy", -3, KeyPlaces.TWO, "6.2.0", "Copies a value to another key.", this::copy)
                         .with(Flag.DENYOOM)
-                        .together(keyspace),
+                        .wrappedBy(keyspace::atomically),
                 Command.changing("rename", 3, KeyPlaces.TWO, "1.0.0", "Renames a key.", this::rename)
-                        .together(keyspace),
+                        .wrappedBy(keyspace::atomically),
                 Command.changing(
                                 "renamenx",
                                 3,
@@ -66,7 +69,7 @@ public final class KeyCommands implements CommandGroup {
                                 "Renames a key unless there is one of the new name.",
                                 this::renameIfAbsent)
                         .with(Flag.FAST)
-                        .together(keyspace),
+                        .wrappedBy(keyspace::atomically),
                 Command.holding(
                         "object",
                         "2.2.3",
@@ -239,11 +242,8 @@ public final class KeyCommands implements CommandGroup {
         }
     }
 
-    private static Reply frequency(CommandCall call) {
-        Statistics statistics = call.session().statistics();
-        long calls = statistics == null
-                ? -1
-                : statistics.watch().hotKeys().calls(call.request().word(2));
+    private Reply frequency(CommandCall call) {
+        long calls = accessCounts.applyAsLong(call.request().word(2));
         return calls < 0 ? Reply.error(NO_FREQUENCY) : Reply.number(calls);
     }
 

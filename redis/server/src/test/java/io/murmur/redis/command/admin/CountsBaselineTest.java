@@ -2,7 +2,7 @@ package io.murmur.redis.command.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.quorum.CacheUse;
+import io.murmur.redis.backend.NodeFacts.Usage;
 import io.murmur.redis.backend.CacheCounts;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 /** Counts of caches since CONFIG RESETSTAT. */
 class CountsBaselineTest {
 
-    private CacheUse use = CacheUse.NONE;
+    private Usage use = Usage.NONE;
     private final CountsBaseline baseline =
             new CountsBaseline(() -> CompletableFuture.completedFuture(Map.of("a", use)));
 
     private Map<String, CacheCounts> toldAt(long hits, long misses, long expired, long evicted) {
-        use = new CacheUse(hits, misses, expired, 0, 0, evicted, 0, CacheUse.Forecast.NONE);
+        use = new Usage(new CacheCounts(hits, misses, expired, evicted), 0);
         return baseline.sinceReset().join();
     }
 

@@ -58,7 +58,7 @@ final class CommandLine {
         Keyspace keys = new CallKeyspace(keyspace);
         List<CommandGroup> groups =
                 new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.lookingAlways(keys)));
-        groups.addAll(DataCommands.of(keys, MAX_BYTES, new Waiters(), new Random(3)));
+        groups.addAll(DataCommands.of(keys, MAX_BYTES, new Waiters(), key -> -1, new Random(3)));
         commands = new Commands(groups);
         session = new ClientSession(1, new DefaultEventLoop(), cache, new NoLine() {
             @Override

@@ -1,0 +1,170 @@
+package io.murmur.node.redis;
+
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.engine.Engine;
+import io.murmur.engine.EngineShard;
+import io.murmur.engine.KeyReplicas;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.CasOutcome;
+import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.GroupFunction;
+import io.murmur.quorum.KeysCall;
+import io.murmur.quorum.KeysOutcome;
+import io.murmur.redis.backend.DataBackend;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the Redis server's reads and writes to the engine. */
+public final class DataAdapter implements DataBackend {
+
+    /** Keys that a scan of local storage examines in one event-loop iteration. */
+    private static final int SCAN_PAGE = 1000;
+
+    private final Engine engine;
+    private final Clock clock;
+    private final IntUnaryOperator shardOfSlot;
+
+    public DataAdapter(Engine engine, Clock clock, IntUnaryOperator shardOfSlot) {
+        this.engine = engine;
+        this.clock = clock;
+        this.shardOfSlot = shardOfSlot;
+    }
+
+    @Override
+    public Ring ring() {
+        return Objects.requireNonNull(engine.ring());
+    }
+
+    @Override
+    public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> callback) {
+        engine.call(request, sinceNanos, home, callback);
+    }
+
+    @Override
+    public void prefetch(List<Key> keys) {
+        engine.expect(keys);
+    }
+
+    @Override
+    public <R> void change(
+            Key key,
+            long sinceNanos,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> callback) {
+        engine.change(key, sinceNanos, deadlineNanos, change, home, callback);
+    }
+
+    @Override
+    public <R> void changeAll(
+            List<Key> keys,
+            long sinceNanos,
+            long deadlineNanos,
+            GroupFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> callback) {
+        engine.shardOf(keys.get(0)).changeAll(keys, sinceNanos, deadlineNanos, change, home, callback);
+    }
+
+    @Override
+    public void listKeys(KeyQuery query, Executor home, Consumer<KeyPage> onPage, Consumer<Failure> onFailure) {
+        KeysCall call = new KeysCall(
+                query.cache(),
+                query.firstSlot(),
+                query.lastSlot(),
+                query.after(),
+                Math.min(query.limit(), SyncRequest.MAX_HEADS),
+                query.level(),
+                query.deadlineNanos());
+        engine.keys(call, home, outcome -> {
+            switch (outcome) {
+                case KeysOutcome.Page page -> onPage.accept(new KeyPage(page.live(), page.last()));
+                case KeysOutcome.Failed failed -> onFailure.accept(failed.failure());
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Integer> countHolders(Key key, int replicas, Version version) {
+        CompletableFuture<Integer> counted = new CompletableFuture<>();
+        engine.copies(
+                key,
+                replicas,
+                seen -> counted.complete((int) seen.copies().stream()
+                        .filter(copy -> !copy.isNext() && holds(copy.answer(), version))
+                        .count()));
+        return counted;
+    }
+
+    private static boolean holds(KeyReplicas.Answer answer, Version version) {
+        return answer instanceof KeyReplicas.Answer.Holds holds
+                && holds.cell() != null
+                && holds.cell().version().compareTo(version) >= 0;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor) {
+        SlotScan scan = new SlotScan(cache, slot, visitor);
+        scan.continueAfter(null);
+        return scan.done;
+    }
+
+    /** A scan of one slot in this node's storage, one page at a time. */
+    private final class SlotScan {
+
+        private final String cache;
+        private final int slot;
+        private final Predicate<byte[]> visitor;
+        private final EngineShard shard;
+        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+        SlotScan(String cache, int slot, Predicate<byte[]> visitor) {
+            this.cache = cache;
+            this.slot = slot;
+            this.visitor = visitor;
+            this.shard = engine.shards().get(shardOfSlot.applyAsInt(slot));
+        }
+
+        void continueAfter(@Nullable Key after) {
+            shard.loop().execute(() -> engine.store().shard(shard.index()).scan(slot, slot, after, SCAN_PAGE, outcome -> {
+                switch (outcome) {
+                    case Storage.ScanOutcome.Page page -> visit(page);
+                    case Storage.ScanOutcome.Refused refused ->
+                        done.completeExceptionally(new IllegalStateException(refused.detail()));
+                }
+            }));
+        }
+
+        private void visit(Storage.ScanOutcome.Page page) {
+            long now = clock.wallMillis();
+            for (Storage.Entry entry : page.entries()) {
+                if (entry.key().cache().equals(cache)
+                        && Cell.visible(entry.cell(), now) != null
+                        && !visitor.test(entry.key().bytes())) {
+                    done.complete(false);
+                    return;
+                }
+            }
+            if (page.more() && !page.entries().isEmpty()) {
+                continueAfter(page.entries().getLast().key());
+            } else {
+                done.complete(true);
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.murmur.node.redis;
+
+import io.murmur.engine.Engine;
+import io.murmur.engine.EngineShard;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import io.murmur.node.Control;
+import io.murmur.node.config.NodeConfiguration;
+import io.murmur.redis.backend.CacheCounts;
+import io.murmur.redis.backend.NodeFacts;
+import io.murmur.storage.StoreCounters;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+
+/** Gives the Redis server this node's configuration and statistics. */
+public record FactsAdapter(
+        Profile profile, Clock clock, Caches caches, Engine engine, BooleanSupplier readiness, IntSupplier port)
+        implements NodeFacts {
+
+    /** Returns the fixed facts of a node. */
+    public static Profile profile(NodeId self, NodeConfiguration configuration) {
+        return new Profile(
+                self,
+                configuration.name(),
+                configuration.cluster(),
+                Control.RELEASE,
+                configuration.host(),
+                configuration.data(),
+                configuration.shards(),
+                configuration.limits(),
+                configuration.readTimeout(),
+                configuration.writeTimeout(),
+                configuration.slowRequestThreshold());
+    }
+
+    @Override
+    public int respPort() {
+        return port.getAsInt();
+    }
+
+    @Override
+    public boolean isReady() {
+        return readiness.getAsBoolean();
+    }
+
+    @Override
+    public long storedBytes() {
+        StoreCounters stored = engine.store().counters();
+        return stored.tableBytes.get() + stored.memtableBytes.get();
+    }
+
+    @Override
+    public long memoryHits() {
+        StoreCounters stored = engine.store().counters();
+        return stored.rowCacheHits.sum() + stored.memtableHits.sum();
+    }
+
+    @Override
+    public long memoryMisses() {
+        return engine.store().counters().sstableReads.sum();
+    }
+
+    @Override
+    public CompletableFuture<Map<String, StoredKeys>> keys() {
+        return mapValues(
+                engine.keyCounts(),
+                count -> new StoredKeys(count.keys(), count.bytes(), count.expiring(), count.meanLifeMillis()));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Usage>> uses() {
+        return mapValues(
+                EngineShard.cacheUses(engine.shards()),
+                use -> new Usage(new CacheCounts(use.hits(), use.misses(), use.expired(), use.evicted()), use.bytes()));
+    }
+
+    private static <A, B> CompletableFuture<Map<String, B>> mapValues(
+            CompletableFuture<Map<String, A>> byCache, Function<A, B> convert) {
+        return byCache.thenApply(all -> {
+            Map<String, B> converted = new HashMap<>();
+            all.forEach((cache, value) -> converted.put(cache, convert.apply(value)));
+            return converted;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Long> pendingCalls() {
+        return EngineShard.askEach(engine.shards(), shard -> (long) shard.quorum().pendingCalls())
+                .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+    }
+}

@@ -1,0 +1,29 @@
+package io.murmur.redis.backend;
+
+import io.murmur.cluster.message.Publication;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster's topology, and operations that involve all nodes. All methods are thread-safe and do not block. */
+public interface ClusterBackend {
+
+    /** Returns the nodes and the ring as this node sees them now. Completes on any event loop. */
+    CompletableFuture<RedisTopology> topology();
+
+    /** Returns why this node cannot serve keys yet, or null if it can. Called for every command that uses keys. */
+    @Nullable
+    String notReadyBecause();
+
+    /** Sends a pub/sub message to all other nodes, at most once. */
+    void broadcast(Publication message);
+
+    /**
+     * Changes the settings of a cache on all nodes.
+     *
+     * @param settings each of the form {@code name=value}
+     * @return an empty result on success, or else the reason for the failure
+     */
+    CompletableFuture<Optional<String>> alterCache(String cache, List<String> settings);
+}

@@ -1,0 +1,94 @@
+package io.murmur.redis.backend;
+
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.CasOutcome;
+import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.GroupFunction;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the cluster's keys, with this node as the coordinator.
+ *
+ * <p>All methods are thread-safe and do not block. A {@code home} parameter is the caller's event loop, on which the
+ * callback runs. {@code sinceNanos} and {@code deadlineNanos} are readings of {@link System#nanoTime}: when the request
+ * began, and when it times out.
+ */
+public interface DataBackend {
+
+    /** Returns the newest ring that this node knows. Called only while the node is ready for clients. */
+    Ring ring();
+
+    /** Executes a read, a plain write or a clear. */
+    void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> callback);
+
+    /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
+    void prefetch(List<Key> keys);
+
+    /** Applies a function to the value of one key. Linearizable. */
+    <R> void change(
+            Key key,
+            long sinceNanos,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> callback);
+
+    /** Applies a function to the values of several keys of one slot. All its changes take effect, or none. */
+    <R> void changeAll(
+            List<Key> keys,
+            long sinceNanos,
+            long deadlineNanos,
+            GroupFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> callback);
+
+    /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
+    void listKeys(KeyQuery query, Executor home, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
+
+    /** Counts the replicas of a key that hold this version or a later one. */
+    CompletableFuture<Integer> countHolders(Key key, int replicas, Version version);
+
+    /**
+     * Visits the live keys of one slot that this node stores itself.
+     *
+     * @param visitor called for one key at a time, on a shard's event loop, until it returns false
+     * @return whether all keys were visited
+     */
+    CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor);
+
+    /**
+     * A request for a page of keys.
+     *
+     * @param lastSlot must be in the same partition as {@code firstSlot}
+     * @param after the key to continue after, or null to start at the beginning
+     * @param limit the approximate page size; deleted keys may count towards it, and the backend may lower it
+     * @param level the consistency level, or null for the cache's read level
+     */
+    record KeyQuery(
+            String cache,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            @Nullable Level level,
+            long deadlineNanos) {}
+
+    /**
+     * A page of keys.
+     *
+     * @param keys may be empty even though more pages follow
+     * @param last the key to continue after, or null if this is the last page
+     */
+    record KeyPage(List<Key> keys, @Nullable Key last) {}
+}
