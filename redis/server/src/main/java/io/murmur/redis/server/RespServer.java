@@ -198,7 +198,7 @@ public final class RespServer implements Clients {
         return commands;
     }
 
-    Statistics statistics() {
+    public Statistics statistics() {
         return statistics;
     }
 

@@ -1,4 +1,4 @@
-package io.murmur.node;
+package io.murmur.node.net;
 
 import io.murmur.model.Key;
 import io.murmur.protocol.AtomicOperation;
