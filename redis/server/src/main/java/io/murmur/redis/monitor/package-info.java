@@ -1,12 +1,14 @@
 /**
- * Tools of operators that watch what Redis clients do at a node.
+ * Observes the commands that a node runs.
  *
  * <ul>
- *   <li>{@link io.murmur.redis.monitor.CommandWatch}: hears of the commands, and has the tools hear of those that they want.
- *   <li>{@link io.murmur.redis.monitor.SlowLog}, {@link io.murmur.redis.monitor.LatencyMonitor}: the slow ones; {@link
- *       io.murmur.redis.monitor.Monitors}: all, shown to connections; {@link io.murmur.redis.monitor.HotKeys}: the keys that cost most;
- *       {@link io.murmur.redis.monitor.AclLog}: what was refused to whom.
- *   <li>{@link io.murmur.redis.monitor.CommandTimes}, {@link io.murmur.redis.monitor.Throughput}: how long commands take, and how many there are.
+ *   <li>{@link io.murmur.redis.monitor.Statistics} holds the counters, with
+ *       {@link io.murmur.redis.monitor.CommandTimes} for latency and {@link io.murmur.redis.monitor.Throughput} for
+ *       rates.
+ *   <li>{@link io.murmur.redis.monitor.CommandWatch} passes commands on to the tools that want them:
+ *       {@link io.murmur.redis.monitor.SlowLog}, {@link io.murmur.redis.monitor.LatencyMonitor},
+ *       {@link io.murmur.redis.monitor.Monitors} and {@link io.murmur.redis.monitor.HotKeys}.
+ *   <li>{@link io.murmur.redis.monitor.AclLog} records rejected commands and logins.
  * </ul>
  */
 @NullMarked

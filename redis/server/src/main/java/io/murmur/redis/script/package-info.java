@@ -1,9 +1,14 @@
 /**
- * Lua scripts of Redis' clients: {@link io.murmur.redis.script.ScriptCommands} has them run by a {@link io.murmur.redis.script.ScriptMachine}, whose values
- * {@link io.murmur.redis.script.LuaReplies} are answers and back; {@link io.murmur.redis.script.Scripts} keeps their texts.
+ * Lua scripts and functions.
  *
- * <p>Functions run the same way: {@link io.murmur.redis.script.FunctionCommands} finds them in the {@link io.murmur.redis.script.Libraries} that all nodes share by way of
- * {@link io.murmur.redis.script.SharedLibraries}.
+ * <ul>
+ *   <li>{@link io.murmur.redis.script.ScriptCommands} runs scripts in a {@link io.murmur.redis.script.ScriptMachine}.
+ *       {@link io.murmur.redis.script.Scripts} stores their source, and {@link io.murmur.redis.script.LuaReplies}
+ *       converts between Lua values and replies.
+ *   <li>{@link io.murmur.redis.script.FunctionCommands} runs functions from the
+ *       {@link io.murmur.redis.script.Libraries} that all nodes share through
+ *       {@link io.murmur.redis.script.SharedLibraries}.
+ * </ul>
  */
 @NullMarked
 package io.murmur.redis.script;

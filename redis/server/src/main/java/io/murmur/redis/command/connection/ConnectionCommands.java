@@ -246,11 +246,8 @@ public final class ConnectionCommands implements CommandGroup {
     }
 
     /** Adds to ACL LOG who was not let in; of a token no user is known. */
-    private static void note(CommandCall call, Credentials shown) {
-        Statistics statistics = call.session().statistics();
-        if (statistics != null) {
-            String user = shown instanceof Credentials.Password password ? password.user() : "";
-            statistics.watch().aclLog().addLogin(call.request().name(), user, call.session());
-        }
+    private void note(CommandCall call, Credentials shown) {
+        String user = shown instanceof Credentials.Password password ? password.user() : "";
+        statistics.get().watch().aclLog().addLogin(call.request().name(), user, call.session());
     }
 }

@@ -1,0 +1,10 @@
+/**
+ * The command table. {@link io.murmur.redis.command.Commands} looks up the commands that the
+ * {@link io.murmur.redis.command.CommandGroup}s in the subpackages define,
+ * {@link io.murmur.redis.command.CommandRights} checks who may run them, and
+ * {@link io.murmur.redis.command.NotOffered} explains why some Redis commands are missing.
+ */
+@NullMarked
+package io.murmur.redis.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,15 @@
+/**
+ * The operations on keys that all commands are built from, defined by {@link io.murmur.redis.keyspace.Keyspace}.
+ *
+ * <ul>
+ *   <li>{@link io.murmur.redis.keyspace.ClusterKeyspace} executes them in the cluster.
+ *   <li>{@link io.murmur.redis.keyspace.StagedKeyspace} executes them in memory for a transaction or a script, and
+ *       {@link io.murmur.redis.keyspace.StagedCall} commits the result atomically.
+ *   <li>{@link io.murmur.redis.keyspace.CallKeyspace} picks one of the two for each call.
+ *   <li>{@link io.murmur.redis.keyspace.Waiters} wakes blocking commands when a key is written.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.redis.keyspace;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,16 @@
+/**
+ * Messages that the server pushes to clients.
+ *
+ * <ul>
+ *   <li>{@link io.murmur.redis.pubsub.Channels} implements publish/subscribe.
+ *   <li>{@link io.murmur.redis.pubsub.KeyNotices} publishes a keyspace notification for each
+ *       {@link io.murmur.redis.pubsub.KeyChange}. {@link io.murmur.redis.pubsub.ClientWrites} derives these from the
+ *       writes of clients that do not use RESP.
+ *   <li>{@link io.murmur.redis.pubsub.KeyTracking} sends invalidations for client-side caching.
+ *   <li>{@link io.murmur.redis.pubsub.Clients} gives access to the connected clients.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.redis.pubsub;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,18 @@
+/**
+ * Accepts connections and runs their commands.
+ *
+ * <ul>
+ *   <li>{@link io.murmur.redis.server.RespServer} listens, limits the number of connections and drains them on
+ *       shutdown.
+ *   <li>{@link io.murmur.redis.server.RespConnection} serves one client.
+ *       {@link io.murmur.redis.server.CommandResolver} checks each request,
+ *       {@link io.murmur.redis.server.CommandPipeline} orders the commands in flight, and
+ *       {@link io.murmur.redis.server.ReplyStream} writes the replies.
+ *   <li>{@link io.murmur.redis.server.Redirects}, {@link io.murmur.redis.server.Pauses} and
+ *       {@link io.murmur.redis.server.SocketKeeper} help clients fail over when the node stops, stalls or is killed.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.redis.server;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,12 @@
+/**
+ * Redis' data types, each encoded in a single cell. {@link io.murmur.redis.value.HeldCollection} is the base class of
+ * {@link io.murmur.redis.value.HashFields}, {@link io.murmur.redis.value.ElementList},
+ * {@link io.murmur.redis.value.MemberSet} and {@link io.murmur.redis.value.ScoredMembers}, and
+ * {@link io.murmur.redis.value.TimedParts} adds a TTL for each field or member.
+ * {@link io.murmur.redis.value.ValueType} names the type of a cell, and {@link io.murmur.redis.value.DumpedValue}
+ * converts to and from dump files.
+ */
+@NullMarked
+package io.murmur.redis.value;
+
+import org.jspecify.annotations.NullMarked;
