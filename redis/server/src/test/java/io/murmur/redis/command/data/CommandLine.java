@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Commands said and answered as text, over keys that are held in memory. */
-final class CommandLine {
+public final class CommandLine {
 
     /** Of a value. */
     static final int MAX_BYTES = 1 << 20;

@@ -3,7 +3,7 @@ package io.murmur.redis.command.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Commands and their answers, as they are to be. */
-final class Transcript {
+public final class Transcript {
 
     final CommandLine commands = new CommandLine();
 
