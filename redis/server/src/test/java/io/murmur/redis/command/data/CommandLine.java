@@ -33,23 +33,23 @@ import org.jspecify.annotations.Nullable;
 public final class CommandLine {
 
     /** Of a value. */
-    static final int MAX_BYTES = 1 << 20;
+    public static final int MAX_BYTES = 1 << 20;
 
-    final HeldKeyspace keyspace;
-    BooleanSupplier hasGivenUp = () -> false;
+    public final HeldKeyspace keyspace;
+    public BooleanSupplier hasGivenUp = () -> false;
     private final Commands commands;
     private final ClientSession session;
 
-    CommandLine() {
+    public CommandLine() {
         this(CacheSettings.named("test"));
     }
 
-    CommandLine(CacheSettings cache) {
+    public CommandLine(CacheSettings cache) {
         this(new HeldKeyspace(), cache);
     }
 
     /** Over the same keys as another. */
-    CommandLine(HeldKeyspace keyspace) {
+    public CommandLine(HeldKeyspace keyspace) {
         this(keyspace, CacheSettings.named("test"));
     }
 
@@ -74,11 +74,11 @@ public final class CommandLine {
     }
 
     /** The answer to a line of words between spaces; quoted ones may have spaces and {@code \xff}. */
-    String say(String line) {
+    public String say(String line) {
         return text(answer(new CommandRequest(words(line).toArray(new byte[0][]))));
     }
 
-    Reply answer(CommandRequest request) {
+    public Reply answer(CommandRequest request) {
         List<Reply> answers = new ArrayList<>();
         CommandCall call = new CommandCall(request, session, Levels.OF_CACHE, answers::add);
         try {
@@ -95,7 +95,7 @@ public final class CommandLine {
         return answers.get(0);
     }
 
-    static List<byte[]> words(String line) {
+    public static List<byte[]> words(String line) {
         List<byte[]> words = new ArrayList<>();
         @Nullable StringBuilder word = null;
         boolean quoted = false;
@@ -125,7 +125,7 @@ public final class CommandLine {
         return words;
     }
 
-    static String text(Reply reply) {
+    public static String text(Reply reply) {
         return switch (reply) {
             case Reply.Simple simple -> simple.text();
             case Reply.Failed failed -> "(error) " + failed.text();

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /** Commands and their answers, as they are to be. */
 public final class Transcript {
 
-    final CommandLine commands = new CommandLine();
+    public final CommandLine commands = new CommandLine();
 
     /**
      * Says each line behind a {@code >} and compares the answer with the line below.
      */
-    void check(String expected) {
+    public void check(String expected) {
         StringBuilder actual = new StringBuilder();
         for (String line : expected.lines().toList()) {
             if (line.startsWith("> ")) {
