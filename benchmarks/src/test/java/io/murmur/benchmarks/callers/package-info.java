@@ -1,4 +1,0 @@
-@NullMarked
-package io.murmur.benchmarks.callers;
-
-import org.jspecify.annotations.NullMarked;
