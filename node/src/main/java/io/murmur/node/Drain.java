@@ -3,7 +3,7 @@ package io.murmur.node;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Clock;
 import io.murmur.node.net.Server;
-import io.murmur.node.redis.RespServer;
+import io.murmur.redis.server.RespServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
