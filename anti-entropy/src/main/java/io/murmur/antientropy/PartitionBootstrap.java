@@ -155,7 +155,7 @@ final class PartitionBootstrap implements BootstrapTask {
         if (isDamaged(context.environment().ring().current())) {
             end(new Failed("partition " + partition + " was damaged once more"));
         } else {
-            end(new CaughtUp(List.copyOf(read), counters.bytesReceived, counters.entriesReceived, counters.keysMended));
+            end(counters.caughtUp(List.copyOf(read)));
         }
     }
 

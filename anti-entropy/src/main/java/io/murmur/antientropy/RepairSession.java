@@ -315,7 +315,7 @@ final class RepairSession {
         SyncCounters before = counters.part();
         PartitionDiff session =
                 new PartitionDiff(context, part, PartitionDiff.Manner.BECOME_EQUAL, meeting.with(), 0, before, how -> {
-                    partition.hasPulled |= before.entriesReceived > 0;
+                    partition.hasPulled |= before.hasReceivedEntries();
                     switch (how) {
                         case PartitionDiff.End.Whole ignored -> {}
                         case PartitionDiff.End.SourceFailed failed ->
@@ -390,7 +390,6 @@ final class RepairSession {
         List<Integer> completed = new ArrayList<>();
         List<Integer> incomplete = new ArrayList<>();
         partitions.values().forEach(one -> (one.isIncomplete ? incomplete : completed).add(one.number));
-        then.accept(new RepairOutcome(
-                completed, incomplete, differing.size(), counters.keysMended, counters.entriesPushed));
+        then.accept(counters.repaired(completed, incomplete, differing.size()));
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.message.SyncReply;
+import io.murmur.model.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 final class SyncCounters {
 
     private final @Nullable SyncCounters whole;
-    long bytesReceived;
-    long bytesSent;
-    long entriesReceived;
-    long entriesSent;
-    long keysMended;
-    long pagesReceived;
-    long pagesSent;
-    long requestsRefused;
-    long requestsExpired;
-    long entriesPushed;
-    long bytesPushed;
-    long entriesTaken;
-    long keysBuried;
-    long partitionsCompleted;
-    long partitionsIncomplete;
-    long partitionsDiffering;
-    long keysMendedByRounds;
+    private long bytesReceived;
+    private long bytesSent;
+    private long entriesReceived;
+    private long entriesSent;
+    private long keysMended;
+    private long pagesReceived;
+    private long pagesSent;
+    private long requestsRefused;
+    private long requestsExpired;
+    private long entriesPushed;
+    private long bytesPushed;
+    private long entriesTaken;
+    private long keysBuried;
+    private long partitionsCompleted;
+    private long partitionsIncomplete;
+    private long partitionsDiffering;
+    private long keysMendedByRounds;
 
     SyncCounters() {
         this(null);
@@ -75,6 +76,30 @@ final class SyncCounters {
         partitionsIncomplete += outcome.incomplete().size();
         partitionsDiffering += outcome.differing();
         keysMendedByRounds += outcome.keysPulled() + outcome.keysPushed();
+    }
+
+    /** Counts a request that was dropped because its deadline had passed. */
+    void expired() {
+        requestsExpired++;
+    }
+
+    /** Counts cells that another replica has pushed to this node. */
+    void taken(int entries) {
+        entriesTaken += entries;
+    }
+
+    boolean hasReceivedEntries() {
+        return entriesReceived > 0;
+    }
+
+    /** Returns the outcome of a catch-up that these counters belong to. */
+    BootstrapTask.CaughtUp caughtUp(List<NodeId> sources) {
+        return new BootstrapTask.CaughtUp(sources, bytesReceived, entriesReceived, keysMended);
+    }
+
+    /** Returns the outcome of a repair that these counters belong to. */
+    RepairOutcome repaired(List<Integer> completed, List<Integer> incomplete, int differing) {
+        return new RepairOutcome(completed, incomplete, differing, keysMended, entriesPushed);
     }
 
     void sent(SyncReply reply) {

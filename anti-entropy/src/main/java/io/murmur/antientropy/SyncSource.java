@@ -84,21 +84,21 @@ final class SyncSource {
     void receive(NodeId from, SyncRequest request) {
         Ring ring = environment.ring().current();
         if (!isWanted(request)) {
-            counters.requestsExpired++;
+            counters.expired();
             return;
         }
         if (request.partition() >= ring.partitions()) {
             refuse(from, request, new Failure.BadRequest("there is no partition " + request.partition()));
             return;
         }
-        long since = SyncRequestChecks.epochOf(ring, request);
+        long since = epochOf(ring, request);
         if (request.epoch() > since) {
             environment.ring().newerAt(from);
             park(from, request);
         } else if (request.epoch() < since || !ring.isOwner(environment.self(), request.partition(), ring.replicas())) {
             refuse(from, request, new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE));
         } else {
-            Failure failure = SyncRequestChecks.misfit(ring, request, greatestPurgeBoundary());
+            Failure failure = misfit(ring, request, greatestPurgeBoundary());
             if (failure == null && isFull(request)) {
                 failure = new Failure.Overloaded("as many requests of its kind as may be are being answered");
             }
@@ -108,6 +108,53 @@ final class SyncSource {
                 new Serving(from, request).begin();
             }
         }
+    }
+
+    /** Returns the epoch that the request must carry if its sender has the same view of the ring. */
+    private static long epochOf(Ring ring, SyncRequest request) {
+        return switch (request) {
+            case SyncRequest.Roots ignored -> ring.epoch();
+            case SyncRequest.Purge ignored -> ring.epoch();
+            case SyncRequest.Page m -> ring.since(m.partition());
+            case SyncRequest.SlotDigests m -> ring.since(m.partition());
+            case SyncRequest.LeafDigests m -> ring.since(m.partition());
+            case SyncRequest.SlotVersions m -> ring.since(m.partition());
+            case SyncRequest.Cells m -> ring.since(m.partition());
+            case SyncRequest.Push m -> ring.since(m.partition());
+            case SyncRequest.Heads m -> ring.since(m.partition());
+        };
+    }
+
+    /**
+     * Returns what is wrong with a request; null when nothing is.
+     *
+     * @param greatestPurgeBoundary that this node's clock and settings allow, in milliseconds since the Unix epoch
+     */
+    private static @Nullable Failure misfit(Ring ring, SyncRequest request, long greatestPurgeBoundary) {
+        int first = ring.firstSlot(request.partition());
+        int last = first + ring.slotsPerPartition() - 1;
+        boolean fits = switch (request) {
+            case SyncRequest.Page m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.Heads m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.Roots m -> m.roots().stream().allMatch(root -> root.partition() < ring.partitions());
+            case SyncRequest.SlotDigests ignored -> true;
+            case SyncRequest.LeafDigests m -> first <= m.slot() && m.slot() <= last;
+            case SyncRequest.SlotVersions m -> first <= m.slot() && m.slot() <= last;
+            case SyncRequest.Cells m -> m.keys().stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
+            case SyncRequest.Push m -> {
+                List<Key> keys = m.entries().stream().map(Entry::key).toList();
+                yield keys.stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
+            }
+            case SyncRequest.Purge m -> m.partitions().stream().allMatch(one -> one < ring.partitions());
+        };
+        if (!fits) {
+            return new Failure.BadRequest("slots beyond partition " + request.partition());
+        }
+        if (request instanceof SyncRequest.Purge purge && purge.purgeBoundaryMillis() > greatestPurgeBoundary) {
+            return new Failure.BadRequest("a purge boundary of " + purge.purgeBoundaryMillis()
+                    + ", which this node's clock and hint window do not allow: compare the clocks, and the settings");
+        }
+        return null;
     }
 
     /** Lists of keys are for clients, who are to wait for no node that catches up, nor it for them. */
@@ -290,7 +337,7 @@ final class SyncSource {
             intake.take(m.entries(), counters, this::isWantedOrDropped, taken -> {
                 switch (taken) {
                     case Intake.Taken.Whole ignored -> {
-                        counters.entriesTaken += m.entries().size();
+                        counters.taken(m.entries().size());
                         end(new SyncReply.Taken(request.id(), epoch()));
                     }
                     case Intake.Taken.Refused refused ->
@@ -458,7 +505,7 @@ final class SyncSource {
 
         private void drop() {
             count(request, -1);
-            counters.requestsExpired++;
+            counters.expired();
         }
     }
 

@@ -4,7 +4,6 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.GossipMessage.Ping;
 import io.murmur.cluster.message.GossipMessage.PingRequest;
-import io.murmur.gossip.Endpoint.Verdict;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -35,6 +34,66 @@ final class Detection {
         void alive(Endpoint endpoint);
 
         void dead(Endpoint endpoint);
+    }
+
+    /** What gossip, direct or relayed, says about a node. */
+    private enum Verdict {
+        /** The node is known, but its heartbeat has not advanced since, so it may be long gone. */
+        UNHEARD,
+        ALIVE,
+        SUSPECT,
+        DEAD
+    }
+
+    /** The detector's state for one node. Times are milliseconds of {@link ObserverTime}. */
+    static final class Belief {
+
+        private Verdict verdict = Verdict.UNHEARD;
+        private PhiAccrual accrual;
+
+        /** Rounds of indirect pings since the node became a suspect. */
+        private int probes;
+
+        /** Requests of other nodes to ping this node since its last heartbeat. */
+        private int doubters;
+
+        private long heartbeatAtConviction;
+
+        /** Whether the last direct message was answered or is not overdue yet. */
+        private boolean reached;
+
+        /** Id of the first direct message since the last answer, or 0 if none is unanswered. */
+        private long firstAsked;
+
+        private long lastAsked;
+        private int askedInRound;
+        private int unanswered;
+        private boolean alive;
+        private long changedAtMillis;
+
+        private Belief(PhiAccrual accrual, long nowMillis) {
+            this.accrual = accrual;
+            this.changedAtMillis = nowMillis;
+        }
+
+        boolean isAlive() {
+            return alive;
+        }
+
+        /** Returns how long {@link #isAlive} has had its current value. */
+        long millisSinceChange(long nowMillis) {
+            return nowMillis - changedAtMillis;
+        }
+
+        LivenessState standing() {
+            if (verdict == Verdict.DEAD) {
+                return LivenessState.DEAD;
+            }
+            if (!alive) {
+                return LivenessState.UNREACHABLE;
+            }
+            return verdict == Verdict.SUSPECT ? LivenessState.SUSPECT : LivenessState.ALIVE;
+        }
     }
 
     /** Pings in one round to one node, at most; the more have gone unanswered the more are sent, as loss is no cut. */
@@ -95,14 +154,14 @@ final class Detection {
     }
 
     double phi(Endpoint endpoint) {
-        return endpoint.accrual.phi(millis.getAsLong());
+        return endpoint.belief().accrual.phi(millis.getAsLong());
     }
 
     // ---- what is heard
 
     /** What is believed of a node of which nothing was known before. */
     Endpoint acquaint(EndpointState state) {
-        return new Endpoint(state, accrual(), millis.getAsLong());
+        return new Endpoint(state, new Belief(accrual(), millis.getAsLong()));
     }
 
     private PhiAccrual accrual() {
@@ -118,42 +177,44 @@ final class Detection {
     }
 
     void lives(Endpoint endpoint, boolean direct) {
+        Belief belief = endpoint.belief();
         long now = millis.getAsLong();
-        endpoint.doubters = 0;
-        switch (endpoint.verdict) {
+        belief.doubters = 0;
+        switch (belief.verdict) {
             case ALIVE -> {
-                endpoint.accrual.heard(now);
-                if (endpoint.alive) {
+                belief.accrual.heard(now);
+                if (belief.alive) {
                     return; // As nearly always.
                 }
             }
             case SUSPECT -> {
-                endpoint.accrual.heard(now);
+                belief.accrual.heard(now);
                 suspects.remove(endpoint);
-                endpoint.verdict = Verdict.ALIVE;
+                belief.verdict = Verdict.ALIVE;
             }
             case UNHEARD -> {
-                endpoint.accrual.returned(now);
-                endpoint.verdict = Verdict.ALIVE;
+                belief.accrual.returned(now);
+                belief.verdict = Verdict.ALIVE;
             }
             case DEAD -> {
                 owes(endpoint);
                 // Rumour may still bring older heartbeats than its last, which are only new here.
-                if (direct || endpoint.digest.heartbeat() - endpoint.heartbeatAtConviction >= HEARTBEATS_OF_LIFE) {
-                    endpoint.accrual.returned(now);
-                    endpoint.verdict = Verdict.ALIVE;
+                if (direct || endpoint.digest().heartbeat() - belief.heartbeatAtConviction >= HEARTBEATS_OF_LIFE) {
+                    belief.accrual.returned(now);
+                    belief.verdict = Verdict.ALIVE;
                 }
             }
         }
         settle(endpoint);
-        if (direct && !endpoint.reached && endpoint.serves()) {
+        if (direct && !belief.reached && endpoint.serves()) {
             ping(endpoint, 1); // It has just spoken, so it need not wait for the next round to show that it answers.
         }
     }
 
     void reborn(Endpoint endpoint, boolean direct) {
-        endpoint.accrual = accrual();
-        endpoint.heartbeatAtConviction = 0;
+        Belief belief = endpoint.belief();
+        belief.accrual = accrual();
+        belief.heartbeatAtConviction = 0;
         owes(endpoint);
         lives(endpoint, direct);
     }
@@ -162,7 +223,7 @@ final class Detection {
     void changed(Endpoint endpoint) {
         if (!endpoint.serves()) {
             debtors.remove(endpoint);
-        } else if (!endpoint.reached) {
+        } else if (!endpoint.belief().reached) {
             owes(endpoint);
         }
         settle(endpoint);
@@ -184,33 +245,35 @@ final class Detection {
 
     /** A message was sent that wants an answer with this id. */
     void asked(Endpoint endpoint, long id) {
-        if (endpoint.firstAsked == 0) {
-            endpoint.firstAsked = id;
+        Belief belief = endpoint.belief();
+        if (belief.firstAsked == 0) {
+            belief.firstAsked = id;
         }
-        endpoint.lastAsked = id;
-        endpoint.askedInRound = rounds;
-        if (endpoint.verdict != Verdict.DEAD) {
+        belief.lastAsked = id;
+        belief.askedInRound = rounds;
+        if (belief.verdict != Verdict.DEAD) {
             owes(endpoint);
         }
     }
 
     /** It was asked on behalf of somebody who suspects it, with this id. */
     void askedForAnother(Endpoint endpoint, long id) {
-        endpoint.doubters++;
+        endpoint.belief().doubters++;
         asked(endpoint, id);
     }
 
     /** An answer has come from the node itself. */
     void answered(Endpoint endpoint, long id) {
-        if (endpoint.firstAsked == 0 || id < endpoint.firstAsked || id > endpoint.lastAsked) {
+        Belief belief = endpoint.belief();
+        if (belief.firstAsked == 0 || id < belief.firstAsked || id > belief.lastAsked) {
             return;
         }
-        endpoint.firstAsked = 0;
-        endpoint.unanswered = 0;
-        endpoint.reached = true;
+        belief.firstAsked = 0;
+        belief.unanswered = 0;
+        belief.reached = true;
         debtors.remove(endpoint);
         settle(endpoint);
-        if (endpoint.verdict == Verdict.DEAD && endpoint.serves()) {
+        if (belief.verdict == Verdict.DEAD && endpoint.serves()) {
             // Its answer had no newer heartbeat than rumour had brought. The next round's ping brings one.
             owes(endpoint);
         }
@@ -237,15 +300,16 @@ final class Detection {
     private void suspectTheSilent() {
         long now = millis.getAsLong();
         long leastSilence = settings.leastSilence().toMillis();
-        for (Endpoint next = hearsay.oldest(); next != null; next = next.newer) {
-            long silence = next.accrual.silenceMillis(now);
+        for (Endpoint next = hearsay.oldest(); next != null; next = next.newer()) {
+            Belief belief = next.belief();
+            long silence = belief.accrual.silenceMillis(now);
             if (silence < leastSilence) {
                 return;
             }
-            boolean heardOf = next.verdict == Verdict.ALIVE || next.verdict == Verdict.UNHEARD;
-            if (heardOf && silence > next.accrual.meanMillis() && next.accrual.phi(now) >= threshold(next)) {
-                next.verdict = Verdict.SUSPECT;
-                next.probes = 0;
+            boolean heardOf = belief.verdict == Verdict.ALIVE || belief.verdict == Verdict.UNHEARD;
+            if (heardOf && silence > belief.accrual.meanMillis() && belief.accrual.phi(now) >= threshold(next)) {
+                belief.verdict = Verdict.SUSPECT;
+                belief.probes = 0;
                 suspects.add(next);
                 suspicions++;
                 settle(next);
@@ -258,29 +322,32 @@ final class Detection {
      * first need be. So suspicion spreads where there is silence already, and a pong ends it everywhere.
      */
     private double threshold(Endpoint endpoint) {
-        return settings.phiThreshold() / (1 + endpoint.unanswered + endpoint.doubters);
+        Belief belief = endpoint.belief();
+        return settings.phiThreshold() / (1 + belief.unanswered + belief.doubters);
     }
 
     private void askOthers() {
         for (Endpoint suspect : first(suspects, settings.suspectsPerRound())) {
-            if (suspect.probes >= settings.probeRounds()) {
+            Belief belief = suspect.belief();
+            if (belief.probes >= settings.probeRounds()) {
                 convict(suspect);
                 continue;
             }
-            suspect.probes++;
+            belief.probes++;
             owes(suspect);
             for (Endpoint helper : helpers(suspect)) {
-                network.send(helper.node, new PingRequest(ids.getAsLong(), suspect.node));
+                network.send(helper.node(), new PingRequest(ids.getAsLong(), suspect.node()));
             }
         }
     }
 
     private void convict(Endpoint endpoint) {
+        Belief belief = endpoint.belief();
         suspects.remove(endpoint);
         debtors.remove(endpoint);
-        endpoint.verdict = Verdict.DEAD;
-        endpoint.heartbeatAtConviction = endpoint.digest.heartbeat();
-        endpoint.reached = false;
+        belief.verdict = Verdict.DEAD;
+        belief.heartbeatAtConviction = endpoint.digest().heartbeat();
+        belief.reached = false;
         settle(endpoint);
     }
 
@@ -297,19 +364,20 @@ final class Detection {
 
     private void askAgain(boolean paused) {
         for (Endpoint debtor : first(debtors, settings.pingsPerRound())) {
-            if (debtor.firstAsked != 0 && debtor.askedInRound < rounds && !paused) {
-                debtor.unanswered++;
+            Belief belief = debtor.belief();
+            if (belief.firstAsked != 0 && belief.askedInRound < rounds && !paused) {
+                belief.unanswered++;
             }
-            if (debtor.unanswered >= settings.unansweredRounds()) {
-                debtor.reached = false;
+            if (belief.unanswered >= settings.unansweredRounds()) {
+                belief.reached = false;
                 settle(debtor);
-                if (debtor.verdict == Verdict.DEAD) {
+                if (belief.verdict == Verdict.DEAD) {
                     debtors.remove(debtor);
-                    debtor.unanswered = 0;
+                    belief.unanswered = 0;
                     continue;
                 }
             }
-            ping(debtor, debtor.reached ? Math.min(MAX_PINGS, 1 + debtor.unanswered / 2) : 1);
+            ping(debtor, belief.reached ? Math.min(MAX_PINGS, 1 + belief.unanswered / 2) : 1);
         }
     }
 
@@ -317,7 +385,7 @@ final class Detection {
         long id = ids.getAsLong();
         asked(endpoint, id);
         for (int i = 0; i < times; i++) {
-            network.send(endpoint.node, new Ping(id));
+            network.send(endpoint.node(), new Ping(id));
         }
     }
 
@@ -337,15 +405,16 @@ final class Detection {
     // ---- who counts as alive
 
     private void settle(Endpoint endpoint) {
+        Belief belief = endpoint.belief();
         // A suspect that counts as alive goes on to, until it is convicted.
         boolean isHeardOf =
-                endpoint.verdict == Verdict.ALIVE || (endpoint.verdict == Verdict.SUSPECT && endpoint.alive);
-        boolean isSound = isHeardOf && endpoint.reached && endpoint.serves();
-        if (isSound == endpoint.alive) {
+                belief.verdict == Verdict.ALIVE || (belief.verdict == Verdict.SUSPECT && belief.alive);
+        boolean isSound = isHeardOf && belief.reached && endpoint.serves();
+        if (isSound == belief.alive) {
             return;
         }
-        endpoint.alive = isSound;
-        endpoint.changedAtMillis = millis.getAsLong();
+        belief.alive = isSound;
+        belief.changedAtMillis = millis.getAsLong();
         if (isSound) {
             absent.remove(endpoint);
             live.add(endpoint);

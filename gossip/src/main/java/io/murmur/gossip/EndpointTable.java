@@ -139,15 +139,12 @@ final class EndpointTable {
         if (endpoint == null) {
             return acquaintances.size() < GossipMessage.MAX_ENTRIES;
         }
-        EndpointDigest known = endpoint.digest;
+        EndpointDigest known = endpoint.digest();
         if (said.generation() != known.generation()) {
             return said.generation() > known.generation();
         }
         if (said.heartbeat() > known.heartbeat()) {
-            endpoint.digest = said.version() == known.version()
-                    ? said
-                    : new EndpointDigest(
-                            said.node(), said.generation(), said.heartbeat(), known.version(), said.ringEpoch());
+            endpoint.updateHeartbeat(said);
             moveToNewest(endpoint);
             findings.lives(endpoint, from.equals(said.node()));
         }
@@ -165,22 +162,19 @@ final class EndpointTable {
         boolean direct = from.equals(digest.node());
         if (endpoint == null) {
             Endpoint met = acquaint.apply(said);
-            endpoints.put(met.node, met);
+            endpoints.put(met.node(), met);
             acquaintances.add(met);
             moveToNewest(met);
             findings.met(met, direct);
             return;
         }
-        boolean reborn = digest.generation() > endpoint.digest.generation();
-        endpoint.attributes = said.attributes();
+        boolean reborn = digest.generation() > endpoint.digest().generation();
         if (reborn) {
-            endpoint.digest = digest;
+            endpoint.restart(said);
             moveToNewest(endpoint);
             findings.reborn(endpoint, direct);
         } else {
-            EndpointDigest known = endpoint.digest;
-            endpoint.digest = new EndpointDigest(
-                    known.node(), known.generation(), known.heartbeat(), digest.version(), known.ringEpoch());
+            endpoint.updateAttributes(said);
         }
         findings.changed(endpoint);
     }
@@ -231,12 +225,12 @@ final class EndpointTable {
     Endpoint forget(NodeId node) {
         Endpoint endpoint = endpoints.remove(node);
         // Of one that was never heard of, no life that others may still talk of can have begun later than now.
-        long generation = endpoint == null ? wallMillis : endpoint.digest.generation();
+        long generation = endpoint == null ? wallMillis : endpoint.digest().generation();
         quarantine.remove(node, generation, nowNanos);
         if (endpoint != null) {
             acquaintances.remove(endpoint);
             unlink(endpoint);
-            endpoint.forgotten = true;
+            endpoint.forget();
         }
         return endpoint;
     }
@@ -248,10 +242,7 @@ final class EndpointTable {
             return;
         }
         unlink(endpoint);
-        endpoint.older = newest;
-        if (newest != null) {
-            newest.newer = endpoint;
-        }
+        endpoint.linkAfter(newest);
         newest = endpoint;
         if (oldest == null) {
             oldest = endpoint;
@@ -259,19 +250,12 @@ final class EndpointTable {
     }
 
     private void unlink(Endpoint endpoint) {
-        Endpoint newer = endpoint.newer;
-        Endpoint older = endpoint.older;
-        if (newer != null) {
-            newer.older = older;
-        } else if (newest == endpoint) {
-            newest = older;
+        if (newest == endpoint) {
+            newest = endpoint.older();
         }
-        if (older != null) {
-            older.newer = newer;
-        } else if (oldest == endpoint) {
-            oldest = newer;
+        if (oldest == endpoint) {
+            oldest = endpoint.newer();
         }
-        endpoint.newer = null;
-        endpoint.older = null;
+        endpoint.unlink();
     }
 }

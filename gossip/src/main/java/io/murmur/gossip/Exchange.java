@@ -42,9 +42,9 @@ final class Exchange {
         int leftByTurn = messageBytes / SHARE_BY_TURN;
         Endpoint next = hearsay.newest();
         while (next != null && left > leftByTurn) {
-            left -= add(next.digest, digests);
-            next.mentionedIn = exchange;
-            next = next.older;
+            left -= add(next.digest(), digests);
+            next.mention(exchange, next.digest());
+            next = next.older();
         }
         if (next != null) {
             addByTurn(digests, left, exchange);
@@ -63,15 +63,14 @@ final class Exchange {
         for (int i = 0; i < all.size(); i++) {
             turn = turn + 1 < all.size() ? turn + 1 : 0;
             Endpoint endpoint = all.get(turn);
-            if (endpoint.mentionedIn != exchange) {
-                left -= GossipCodec.digestBytes(endpoint.digest);
+            if (endpoint.mentionedIn(exchange) == null) {
+                left -= GossipCodec.digestBytes(endpoint.digest());
                 if (left < 0) {
                     turn--; // Its turn is yet to come.
                     return;
                 }
-                endpoint.mentionedIn = exchange;
-                endpoint.mentioned = endpoint.digest;
-                digests.add(endpoint.digest);
+                endpoint.mention(exchange, endpoint.digest());
+                digests.add(endpoint.digest());
             }
         }
     }
@@ -97,17 +96,16 @@ final class Exchange {
             }
             Endpoint endpoint = hearsay.get(said.node());
             if (endpoint != null) {
-                endpoint.mentionedIn = exchange;
-                endpoint.mentioned = said;
+                endpoint.mention(exchange, said);
             }
         }
         left -= requests.size() * GossipCodec.requestBytes();
         int leftByStates = messageBytes / SHARE_OF_STATES;
         int leftByTurn = messageBytes / SHARE_BY_TURN;
         Endpoint next = hearsay.newest();
-        for (; next != null && left > leftByTurn; next = next.older) {
-            EndpointDigest said = next.mentionedIn == exchange ? next.mentioned : null;
-            if (said != null && isOlderLife(said, next.digest)) {
+        for (; next != null && left > leftByTurn; next = next.older()) {
+            EndpointDigest said = next.mentionedIn(exchange);
+            if (said != null && isOlderLife(said, next.digest())) {
                 EndpointState state = next.state();
                 int bytes = GossipCodec.stateBytes(state);
                 if (bytes <= leftByStates) {
@@ -115,10 +113,9 @@ final class Exchange {
                     leftByStates -= bytes;
                     left -= bytes;
                 }
-            } else if (said == null || said.heartbeat() < next.digest.heartbeat()) {
-                left -= add(next.digest, digests);
-                next.mentionedIn = exchange;
-                next.mentioned = next.digest;
+            } else if (said == null || said.heartbeat() < next.digest().heartbeat()) {
+                left -= add(next.digest(), digests);
+                next.mention(exchange, next.digest());
             }
         }
         if (next != null) {

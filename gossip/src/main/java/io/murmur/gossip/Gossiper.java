@@ -118,7 +118,7 @@ public final class Gossiper implements Liveness {
         update(attributes -> attributes.withStatus(EndpointStatus.STOPPING));
         Ack2 goodbye = new Ack2(nextId(), List.of(), List.of(hearsay.own()));
         for (Endpoint endpoint : detection.live()) {
-            environment.network().send(endpoint.node, goodbye);
+            environment.network().send(endpoint.node(), goodbye);
         }
     }
 
@@ -162,7 +162,7 @@ public final class Gossiper implements Liveness {
         views.add(new EndpointView(hearsay.own(), LivenessState.ALIVE, 0, now));
         for (Endpoint endpoint : hearsay.acquaintances()) {
             views.add(new EndpointView(
-                    endpoint.state(), endpoint.standing(), detection.phi(endpoint), now - endpoint.changedAtMillis));
+                    endpoint.state(), endpoint.standing(), detection.phi(endpoint), endpoint.belief().millisSinceChange(now)));
         }
         views.sort(Comparator.comparing(view -> view.state().digest().node()));
         return List.copyOf(views);
@@ -198,7 +198,7 @@ public final class Gossiper implements Liveness {
     /** A connection to this node has been made: when it counts as dead it is spoken to at once, and is alive again when it answers. */
     public void connected(NodeId node) {
         Endpoint endpoint = hearsay.get(node);
-        if (endpoint != null && !endpoint.alive) {
+        if (endpoint != null && !endpoint.isAlive()) {
             contact(node);
         }
     }
@@ -304,15 +304,15 @@ public final class Gossiper implements Liveness {
         int absent = detection.absent().size();
         Endpoint peer = rotation.next(detection.live());
         if (peer != null) {
-            contact(peer.node);
+            contact(peer.node());
         }
         if (environment.random().nextInt(live + 1) < absent) {
-            contact(detection.absent().get(environment.random().nextInt(absent)).node);
+            contact(detection.absent().get(environment.random().nextInt(absent)).node());
         }
         List<NodeId> seeds = environment.seeds().get().stream()
                 .filter(seed -> !seed.equals(self))
                 .toList();
-        boolean metSeed = peer != null && seeds.contains(peer.node);
+        boolean metSeed = peer != null && seeds.contains(peer.node());
         if (!seeds.isEmpty() && (!metSeed || live < seeds.size())) {
             if (live == 0 || environment.random().nextInt(live + absent) < seeds.size()) {
                 contact(seeds.get(environment.random().nextInt(seeds.size())));
@@ -355,7 +355,7 @@ public final class Gossiper implements Liveness {
     }
 
     private static String name(Endpoint endpoint) {
-        return endpoint.attributes.member().name() + " (" + endpoint.node.abbreviated() + ")";
+        return endpoint.attributes().member().name() + " (" + endpoint.node().abbreviated() + ")";
     }
 
     /** What is heard goes to the detection, and what the listener wants to know to the news. */
@@ -373,15 +373,15 @@ public final class Gossiper implements Liveness {
 
         @Override
         public void reborn(Endpoint endpoint, boolean direct) {
-            long generation = endpoint.digest.generation();
-            news.add(() -> listener.restarted(endpoint.node, generation));
+            long generation = endpoint.digest().generation();
+            news.add(() -> listener.restarted(endpoint.node(), generation));
             detection.reborn(endpoint, direct);
         }
 
         @Override
         public void changed(Endpoint endpoint) {
-            EndpointAttributes attributes = endpoint.attributes;
-            news.add(() -> listener.learned(endpoint.node, attributes));
+            EndpointAttributes attributes = endpoint.attributes();
+            news.add(() -> listener.learned(endpoint.node(), attributes));
             detection.changed(endpoint);
         }
 
@@ -398,15 +398,15 @@ public final class Gossiper implements Liveness {
         @Override
         public void alive(Endpoint endpoint) {
             LOG.info("{} is alive", name(endpoint));
-            alive.add(endpoint.node);
-            news.add(() -> listener.alive(endpoint.node));
+            alive.add(endpoint.node());
+            news.add(() -> listener.alive(endpoint.node()));
         }
 
         @Override
         public void dead(Endpoint endpoint) {
             LOG.info("{} is away: {}", name(endpoint), endpoint.standing());
-            alive.remove(endpoint.node);
-            news.add(() -> listener.dead(endpoint.node));
+            alive.remove(endpoint.node());
+            news.add(() -> listener.dead(endpoint.node()));
         }
     }
 }

@@ -34,7 +34,7 @@ final class Rotation {
     private @Nullable Endpoint nextInOrder() {
         while (!order.isEmpty()) {
             Endpoint next = order.removeLast();
-            if (next.alive && !next.forgotten) {
+            if (next.isAlive() && !next.isForgotten()) {
                 return next;
             }
         }

@@ -9,24 +9,24 @@ final class Hint {
     /** About what a hint takes in memory, its key's bytes aside. */
     private static final int BYTES = 200;
 
-    final Key key;
-    final Version version;
-    final Segment segment;
+    private final Key key;
+    private final Version version;
+    private final Segment segment;
     /** Of its record in the segment. */
-    final long position;
+    private final long position;
 
-    final int length;
+    private final int length;
     /** Of the ring, when the hint was made. */
-    final long epoch;
+    private final long epoch;
     /** Whether it came to this node from another's hints. */
-    final boolean isRedirected;
+    private final boolean isRedirected;
 
     /** Tells apart two cells of one version. */
-    final int cellHash;
+    private final int cellHash;
     /** Whether it is known to survive a power cut; if it is not, no other is left out for its sake. */
-    final boolean isSure;
+    private final boolean isSure;
     /** How often it was refused for what it is. */
-    int refusals;
+    private int refusals;
 
     Hint(HintFormat.Kept kept, Segment segment, long position, int length, boolean isSure, int cellHash) {
         this.key = kept.key();
@@ -38,6 +38,62 @@ final class Hint {
         this.isRedirected = kept.isRedirected();
         this.isSure = isSure;
         this.cellHash = cellHash;
+    }
+
+    Key key() {
+        return key;
+    }
+
+    Version version() {
+        return version;
+    }
+
+    Segment segment() {
+        return segment;
+    }
+
+    long position() {
+        return position;
+    }
+
+    int length() {
+        return length;
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    boolean isRedirected() {
+        return isRedirected;
+    }
+
+    boolean isSure() {
+        return isSure;
+    }
+
+    /** Returns how a cell for the same key compares with this hint. A hint that may not be durable covers nothing. */
+    HintQueue.Standing standingOf(Version otherVersion, int otherCellHash) {
+        if (!isSure || otherVersion.isAfter(version)) {
+            return HintQueue.Standing.NEWER;
+        }
+        return version.equals(otherVersion) && cellHash != otherCellHash
+                ? HintQueue.Standing.AMBIGUOUS
+                : HintQueue.Standing.COVERED;
+    }
+
+    /** Returns whether delivering this hint makes the other one, of the same key, unnecessary. */
+    boolean covers(Hint other) {
+        return version.isAfter(other.version) || (version.equals(other.version) && cellHash == other.cellHash);
+    }
+
+    int cellHash() {
+        return cellHash;
+    }
+
+    /** Counts a rejection by the target, and returns the number of rejections so far. */
+    int countRefusal() {
+        return ++refusals;
     }
 
     int indexBytes() {

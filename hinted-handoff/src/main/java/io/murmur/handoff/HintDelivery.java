@@ -174,7 +174,7 @@ final class HintDelivery {
         }
         List<Hint> hints = pick();
         if (!hints.isEmpty()) {
-            long bytes = hints.stream().mapToLong(hint -> hint.length).sum();
+            long bytes = hints.stream().mapToLong(Hint::length).sum();
             Duration wait = rate.reserve(bytes, context.nowNanos());
             timer = context.environment().timers().after(wait, () -> log.read(hints, cells -> deal(hints, cells)));
         } else if (leftToLookAt > 0 && queue.waiting() > 0) {
@@ -199,10 +199,10 @@ final class HintDelivery {
                 case EXPIRE -> lost(hint, DropReason.EXPIRED);
                 case WAIT -> queue.putFirstLast();
                 case HAND_OVER, REDIRECT -> {
-                    if (!picked.isEmpty() && bytes + hint.length > settings.bytesAtOnce()) {
+                    if (!picked.isEmpty() && bytes + hint.length() > settings.bytesAtOnce()) {
                         return picked;
                     }
-                    bytes += hint.length;
+                    bytes += hint.length();
                     queue.sendOff(hint);
                     picked.add(hint);
                 }
@@ -218,8 +218,8 @@ final class HintDelivery {
                 target,
                 isAlive,
                 partition(hint),
-                hint.epoch,
-                context.window().admits(hint.version, context.wallMillis(), takes));
+                hint.epoch(),
+                context.window().admits(hint.version(), context.wallMillis(), takes));
     }
 
     // ---- a batch
@@ -270,26 +270,26 @@ final class HintDelivery {
                 answered(now, hint, cell, reply);
             }
         });
-        context.counters().inFlight++;
+        context.counters().requestSent();
         long deadline =
                 now.sentAtNanos + context.settings().handover().requestTimeout().toNanos();
         now.sent.put(id, hint);
-        now.sentBytes += hint.length;
+        now.sentBytes += hint.length();
         context.environment()
                 .network()
-                .send(target, new PeerRequest.Write(id, now.ring.since(partition), deadline, hint.key, cell));
+                .send(target, new PeerRequest.Write(id, now.ring.since(partition), deadline, hint.key(), cell));
     }
 
     private void answered(Batch of, Hint hint, Cell cell, PeerReply reply) {
         of.sent.remove(reply.id());
-        context.counters().inFlight--;
+        context.counters().requestsEnded(1);
         Fate fate = HintDecisions.fate(reply, of.ring.epoch());
         if (fate != Fate.HELD) {
-            context.counters().refusals++;
+            context.counters().recordRefusal();
         }
         switch (fate) {
             case HELD -> {
-                context.counters().delivered++;
+                context.counters().recordDelivered();
                 delivered++;
                 failures = 0;
                 of.held++;
@@ -306,7 +306,7 @@ final class HintDelivery {
                 settled(of);
             }
             case DOUBTFUL -> {
-                if (++hint.refusals < context.settings().handover().tries()) {
+                if (hint.countRefusal() < context.settings().handover().tries()) {
                     putOff(of, hint);
                 } else {
                     givenUp(reply);
@@ -346,7 +346,7 @@ final class HintDelivery {
         of.wasTooMuch = true;
         for (Hint hint : unanswered.reversed()) {
             // It may have arrived: then it is handed over twice, which changes nothing.
-            context.counters().timeouts++;
+            context.counters().recordTimeout();
             queue.takeBack(hint, true);
         }
         unanswered.forEach(hint -> settled(of));
@@ -354,7 +354,7 @@ final class HintDelivery {
 
     private void closeAll(Batch of) {
         of.sent.keySet().forEach(context.environment().calls()::close);
-        context.counters().inFlight -= of.sent.size();
+        context.counters().requestsEnded(of.sent.size());
         of.sent.clear();
     }
 
@@ -390,7 +390,7 @@ final class HintDelivery {
     // ---- hints that go to others
 
     private void noOwner(Batch of, Hint hint, Cell cell) {
-        if (hint.isRedirected) {
+        if (hint.isRedirected()) {
             // All others have been given it, too: nothing is owed to this one.
             queue.forget(hint);
             settled(of);
@@ -407,7 +407,7 @@ final class HintDelivery {
         owners.remove(target);
         Redirecting redirecting = new Redirecting(of, hint, owners.size() + 1);
         for (NodeId owner : owners) {
-            redirection.keep(owner, hint.key, cell, redirecting::kept);
+            redirection.keep(owner, hint.key(), cell, redirecting::kept);
         }
         redirecting.kept(true);
     }
@@ -430,7 +430,7 @@ final class HintDelivery {
                 return;
             }
             if (areAllKept) {
-                context.counters().redirected++;
+                context.counters().recordRedirected();
                 queue.forget(hint);
             } else {
                 putOff(of, hint);
@@ -470,7 +470,7 @@ final class HintDelivery {
     }
 
     private int partition(Hint hint) {
-        return ring().partitionOf(hint.key.slot());
+        return ring().partitionOf(hint.key().slot());
     }
 
     private Ring ring() {

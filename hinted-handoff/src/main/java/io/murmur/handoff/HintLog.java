@@ -70,7 +70,9 @@ final class HintLog {
             HintFormat.Kept kept = found.kept();
             if (kept != null) {
                 boolean isSure = found.end() <= sureBytes;
-                segment.isPinned |= !isSure;
+                if (!isSure) {
+                    segment.pin();
+                }
                 queue.add(new Hint(
                         kept,
                         segment,
@@ -89,9 +91,9 @@ final class HintLog {
     }
 
     private void grow(Segment segment, long more) {
-        segment.bytes += more;
+        segment.grow(more);
         bytes += more;
-        context.usage().diskBytes += more;
+        context.usage().addFileBytes(more);
     }
 
     // ---- writing
@@ -104,8 +106,7 @@ final class HintLog {
         Append append = new Append(kept, cellHash, hint, then);
         waiting.add(append);
         bytes += append.bytes();
-        context.usage().diskBytes += append.bytes();
-        context.usage().pendingBytes += append.bytes();
+        context.usage().reserve(append.bytes());
         work();
     }
 
@@ -144,7 +145,7 @@ final class HintLog {
 
     private void written(List<Append> group, SegmentWriter.Outcome.Written written) {
         Segment segment = segments.computeIfAbsent(written.name(), Segment::new);
-        segment.isOpen = true;
+        segment.open();
         diskIsFull(false, "");
         List<Standing> standings = new ArrayList<>(group.size());
         for (int i = 0; i < group.size(); i++) {
@@ -154,14 +155,16 @@ final class HintLog {
             standings.add(queue.add(
                     new Hint(append.kept(), segment, written.positions()[i], append.bytes(), true, append.cellHash())));
         }
-        segment.isOpen = written.isOpen();
+        if (!written.isOpen()) {
+            segment.close();
+        }
         tidy(segment);
         for (int i = 0; i < group.size(); i++) {
             Append append = group.get(i);
             if (standings.get(i) == Standing.AMBIGUOUS) {
                 lost(append, DropReason.AMBIGUOUS);
             } else {
-                context.counters().kept++;
+                context.counters().recordKept();
                 append.then().accept(true);
             }
         }
@@ -184,15 +187,14 @@ final class HintLog {
             // It was begun for this group: no hint is in it, and nothing counts it.
             toDelete.add(name);
         } else {
-            segment.isOpen = false;
+            segment.close();
             tidy(segment);
         }
     }
 
     private void settle(Append append) {
         bytes -= append.bytes();
-        context.usage().diskBytes -= append.bytes();
-        context.usage().pendingBytes -= append.bytes();
+        context.usage().unreserve(append.bytes());
     }
 
     private void lost(Append append, DropReason why) {
@@ -206,12 +208,11 @@ final class HintLog {
     }
 
     private void leftOut(Hint hint) {
-        context.owed().add(context.environment().ring().current().partitionOf(hint.key.slot()));
+        context.owed().add(context.environment().ring().current().partitionOf(hint.key().slot()));
     }
 
     private void diskIsFull(boolean isFull, String why) {
-        if (context.counters().diskIsFull != isFull) {
-            context.counters().diskIsFull = isFull;
+        if (context.counters().updateDiskFull(isFull)) {
             String self = context.environment().self().abbreviated();
             if (isFull) {
                 LOG.warn("{}: keeps no hints while the disk takes none: {}", self, why);
@@ -225,11 +226,10 @@ final class HintLog {
 
     /** Deletes a file when none of its hints is needed and none may come. */
     private void tidy(Segment segment) {
-        if (hasBegun && segment.needed == 0 && !segment.isOpen && !segment.isPinned && !segment.isGone) {
-            segment.isGone = true;
-            grow(segment, -segment.bytes);
-            segments.remove(segment.name);
-            toDelete.add(segment.name);
+        if (hasBegun && segment.tryRetire()) {
+            grow(segment, -segment.bytes());
+            segments.remove(segment.name());
+            toDelete.add(segment.name());
             // Not at once: whoever lets go of a hint has more to do with it.
             context.environment().shard().execute(this::work);
         }
@@ -239,7 +239,7 @@ final class HintLog {
     void tidyUp() {
         if (queue.isEmpty() && !isAtWork && waiting.isEmpty()) {
             for (Segment segment : List.copyOf(segments.values())) {
-                segment.isOpen = false;
+                segment.close();
                 tidy(segment);
             }
         }
@@ -276,7 +276,7 @@ final class HintLog {
             int from = 0;
             while (from < hints.size()) {
                 int to = from + 1;
-                while (to < hints.size() && hints.get(to).segment == hints.get(from).segment) {
+                while (to < hints.size() && hints.get(to).segment() == hints.get(from).segment()) {
                     to++;
                 }
                 read(disk, hints.subList(from, to), cells);
@@ -287,7 +287,7 @@ final class HintLog {
     }
 
     private static void read(Disk disk, List<Hint> ofOneFile, List<@Nullable Cell> cells) {
-        HintFormat.Name name = HintFormat.Name.parse(ofOneFile.get(0).segment.name);
+        HintFormat.Name name = HintFormat.Name.parse(ofOneFile.get(0).segment().name());
         int before = cells.size();
         if (name != null) {
             try (Disk.Source source = disk.open(name.text())) {
@@ -304,10 +304,10 @@ final class HintLog {
     }
 
     private static @Nullable Cell read(Disk.Source source, Hint hint, long number) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(hint.length);
-        source.read(hint.position, bytes);
+        ByteBuffer bytes = ByteBuffer.allocate(hint.length());
+        source.read(hint.position(), bytes);
         HintFormat.Found found = HintFormat.recordAt(bytes.array(), 0, number);
         HintFormat.Kept kept = found == null ? null : found.kept();
-        return kept != null && kept.key().equals(hint.key) ? kept.cell() : null;
+        return kept != null && kept.key().equals(hint.key()) ? kept.cell() : null;
     }
 }

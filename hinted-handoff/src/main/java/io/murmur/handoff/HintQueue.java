@@ -70,25 +70,22 @@ final class HintQueue {
     }
 
     private static Standing standing(@Nullable Hint held, Version version, int cellHash) {
-        if (held == null || !held.isSure || version.isAfter(held.version)) {
-            return Standing.NEWER;
-        }
-        return held.version.equals(version) && held.cellHash != cellHash ? Standing.AMBIGUOUS : Standing.COVERED;
+        return held == null ? Standing.NEWER : held.standingOf(version, cellHash);
     }
 
     /** A hint has become durable. The newer of two for a key stays. Answers how it stood to what was held. */
     Standing add(Hint hint) {
-        Standing standing = standing(hint.key, hint.version, hint.cellHash);
-        Hint former = waiting.get(hint.key);
-        if (!hint.isSure && standing != Standing.COVERED && former != null) {
+        Standing standing = standing(hint.key(), hint.version(), hint.cellHash());
+        Hint former = waiting.get(hint.key());
+        if (!hint.isSure() && standing != Standing.COVERED && former != null) {
             // Its file stays, so the next start finds it again. It may have been acknowledged.
             leaveOut(hint, former);
             return Standing.COVERED;
         }
         hold(hint);
-        leastEpoch = Math.min(leastEpoch, hint.epoch);
+        leastEpoch = Math.min(leastEpoch, hint.epoch());
         if (standing != Standing.NEWER) {
-            counters.superseded++;
+            counters.recordSuperseded();
             if (standing == Standing.AMBIGUOUS) {
                 leftOut.accept(hint);
             }
@@ -96,10 +93,10 @@ final class HintQueue {
             return standing;
         }
         if (former != null) {
-            waiting.remove(hint.key);
+            waiting.remove(hint.key());
             supersede(former, hint);
         }
-        waiting.put(hint.key, hint);
+        waiting.put(hint.key(), hint);
         return standing;
     }
 
@@ -126,56 +123,54 @@ final class HintQueue {
 
     /** The first goes on its way. Of each key one at a time is: nobody takes more before the ones on the way have ended. */
     void sendOff(Hint first) {
-        waiting.remove(first.key);
-        onTheWay.put(first.key, first);
+        waiting.remove(first.key());
+        onTheWay.put(first.key(), first);
     }
 
     /** A hint on its way has to wait again, in front of the others or behind them. */
     void takeBack(Hint hint, boolean inFront) {
-        onTheWay.remove(hint.key);
-        Hint since = waiting.get(hint.key);
+        onTheWay.remove(hint.key());
+        Hint since = waiting.get(hint.key());
         if (since != null) {
             supersede(hint, since);
         } else if (inFront) {
-            waiting.putFirst(hint.key, hint);
+            waiting.putFirst(hint.key(), hint);
         } else {
-            waiting.put(hint.key, hint);
+            waiting.put(hint.key(), hint);
         }
     }
 
     /** A hint, waiting or on its way, is not needed any more. */
     void forget(Hint hint) {
-        if (!onTheWay.remove(hint.key, hint)) {
-            waiting.remove(hint.key, hint);
+        if (!onTheWay.remove(hint.key(), hint)) {
+            waiting.remove(hint.key(), hint);
         }
         letGo(hint);
     }
 
     private void supersede(Hint former, Hint by) {
-        counters.superseded++;
+        counters.recordSuperseded();
         leaveOut(former, by);
         letGo(former);
     }
 
     /** What is not known to be durable gives way to what is, which may be older. */
     private void leaveOut(Hint hint, Hint held) {
-        boolean isCovered = held.version.isAfter(hint.version)
-                || (held.version.equals(hint.version) && held.cellHash == hint.cellHash);
-        if (!isCovered) {
+        if (!held.covers(hint)) {
             leftOut.accept(hint);
         }
     }
 
     private void hold(Hint hint) {
-        bytes += hint.length;
-        usage.indexBytes += hint.indexBytes();
-        hint.segment.needed++;
+        bytes += hint.length();
+        usage.addIndexBytes(hint.indexBytes());
+        hint.segment().retain();
     }
 
     private void letGo(Hint hint) {
-        bytes -= hint.length;
-        usage.indexBytes -= hint.indexBytes();
-        hint.segment.needed--;
-        lostOne.accept(hint.segment);
+        bytes -= hint.length();
+        usage.addIndexBytes(-hint.indexBytes());
+        hint.segment().release();
+        lostOne.accept(hint.segment());
     }
 }

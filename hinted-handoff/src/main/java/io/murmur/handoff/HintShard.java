@@ -9,7 +9,6 @@ import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -69,7 +68,7 @@ public final class HintShard implements Hints {
 
             @Override
             public void damaged(NodeId target) {
-                context.counters().damagedFiles++;
+                context.counters().recordDamagedFile();
                 owesAllOf(target);
             }
         };
@@ -206,26 +205,13 @@ public final class HintShard implements Hints {
 
     /** A snapshot of the counts. */
     public HintStatistics statistics() {
-        HintCounters counters = context.counters();
         long held = 0;
         long heldBytes = 0;
         for (TargetHints hints : targets.values()) {
             held += hints.log().queue().size();
             heldBytes += hints.log().queue().bytes();
         }
-        return new HintStatistics(
-                held,
-                heldBytes,
-                context.usage().diskBytes,
-                counters.kept,
-                counters.superseded,
-                counters.delivered,
-                counters.redirected,
-                counters.refusals,
-                counters.timeouts,
-                counters.damagedFiles,
-                Map.copyOf(counters.lost),
-                counters.inFlight,
-                context.owed().partitions().size());
+        return context.counters()
+                .snapshot(held, heldBytes, context.usage().diskBytes(), context.owed().partitions().size());
     }
 }

@@ -163,11 +163,11 @@ final class TargetHints {
         HintQueue queue = log.queue();
         for (int dropped = 0; dropped < EXPIRED_AT_ONCE; dropped++) {
             Hint first = queue.first();
-            if (first == null || context.window().admits(first.version, context.wallMillis(), 0)) {
+            if (first == null || context.window().admits(first.version(), context.wallMillis(), 0)) {
                 return;
             }
             queue.forget(first);
-            context.lost(context.environment().ring().current().partitionOf(first.key.slot()), DropReason.EXPIRED);
+            context.lost(context.environment().ring().current().partitionOf(first.key().slot()), DropReason.EXPIRED);
         }
         // There may be more; what else the shard has to do comes first.
         dropping = context.environment().timers().after(Duration.ZERO, this::dropTheOld);
@@ -201,7 +201,7 @@ final class TargetHints {
                 queue.size(),
                 queue.bytes(),
                 queue.onTheWay(),
-                first == null ? null : first.version.wallMillis(),
+                first == null ? null : first.version().wallMillis(),
                 !handover.isIdle(),
                 handover.bytesPerSecond());
     }

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 final class Usage {
 
     /** Of files, and of what is about to be written to them. */
-    long diskBytes;
+    private long diskBytes;
     /** About what the index takes in memory. */
-    long indexBytes;
+    private long indexBytes;
     /** What is about to be written. */
-    long pendingBytes;
+    private long pendingBytes;
 
     /**
      * Why so many more bytes are too many, or null when they are not.
@@ -31,5 +31,30 @@ final class Usage {
         return diskBytes + more > bounds.bytesInAll() || indexBytes >= bounds.indexBytes()
                 ? DropReason.ALL_IS_FULL
                 : null;
+    }
+
+    /** Accounts for a hint that waits to be written. */
+    void reserve(long bytes) {
+        diskBytes += bytes;
+        pendingBytes += bytes;
+    }
+
+    /** Undoes {@link #reserve} once the write has succeeded or failed. */
+    void unreserve(long bytes) {
+        reserve(-bytes);
+    }
+
+    /** Accounts for a change in the size of the files; negative for a deletion. */
+    void addFileBytes(long bytes) {
+        diskBytes += bytes;
+    }
+
+    /** Accounts for a change in the size of the in-memory index; negative for a removal. */
+    void addIndexBytes(long bytes) {
+        indexBytes += bytes;
+    }
+
+    long diskBytes() {
+        return diskBytes;
     }
 }
