@@ -8,6 +8,7 @@ import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Files of a {@link RingStore}: what is kept under which name, in bytes. Each begins with the version of its format. */
@@ -27,12 +28,6 @@ final class RingFiles {
 
     private static final byte FORMAT = 3;
 
-    /** Rings had no caches. */
-    private static final byte FORMAT_WITHOUT_CACHES = 2;
-
-    /** Rings had no cluster id. */
-    private static final byte FORMAT_WITHOUT_CLUSTERS = 1;
-
     private RingFiles() {}
 
     static byte[] ring(Ring ring) {
@@ -42,15 +37,7 @@ final class RingFiles {
     }
 
     static @Nullable Ring loadRing(RingStore store) throws IOException {
-        return load(store, DECIDED, RingFiles::readRing);
-    }
-
-    private static Ring readRing(byte format, WireReader in) {
-        return switch (format) {
-            case FORMAT_WITHOUT_CLUSTERS -> RingCodec.readRingWithoutCluster(in);
-            case FORMAT_WITHOUT_CACHES -> RingCodec.readRingWithoutCaches(in);
-            default -> RingCodec.readRing(in);
-        };
+        return load(store, DECIDED, RingCodec::readRing);
     }
 
     static byte[] vote(Vote vote) {
@@ -68,7 +55,7 @@ final class RingFiles {
     }
 
     static @Nullable Vote loadVote(RingStore store) throws IOException {
-        return load(store, VOTE, (format, in) -> {
+        return load(store, VOTE, in -> {
             long epoch = in.readVarint();
             Ballot promised = RingMessageCodec.readBallot(in);
             boolean hasAccepted = in.readBoolean();
@@ -76,7 +63,7 @@ final class RingFiles {
                     epoch,
                     promised,
                     hasAccepted ? RingMessageCodec.readBallot(in) : null,
-                    hasAccepted ? readRing(format, in) : null);
+                    hasAccepted ? RingCodec.readRing(in) : null);
         });
     }
 
@@ -87,7 +74,7 @@ final class RingFiles {
     }
 
     static long loadRound(RingStore store) throws IOException {
-        Long round = load(store, ROUND, (format, in) -> in.readVarint());
+        Long round = load(store, ROUND, WireReader::readVarint);
         return round == null ? 0 : round;
     }
 
@@ -98,7 +85,7 @@ final class RingFiles {
     }
 
     static boolean loadLeft(RingStore store) throws IOException {
-        Boolean hasLeft = load(store, LEFT, (format, in) -> in.readBoolean());
+        Boolean hasLeft = load(store, LEFT, WireReader::readBoolean);
         return hasLeft != null && hasLeft;
     }
 
@@ -108,11 +95,7 @@ final class RingFiles {
         return out;
     }
 
-    private interface Content<T> {
-        T read(byte format, WireReader in);
-    }
-
-    private static <T> @Nullable T load(RingStore store, String name, Content<T> content) throws IOException {
+    private static <T> @Nullable T load(RingStore store, String name, Function<WireReader, T> content) throws IOException {
         byte[] bytes = store.load(name);
         if (bytes == null) {
             return null;
@@ -120,11 +103,12 @@ final class RingFiles {
         try {
             WireReader in = new WireReader(bytes);
             byte format = in.readByte();
-            if (format < FORMAT_WITHOUT_CLUSTERS || format > FORMAT) {
+            if (format != FORMAT) {
                 throw new IOException("ring/" + name + " in the data folder has format " + format
-                        + ", which this version does not know; start the version that wrote it");
+                        + ", but this build reads only format " + FORMAT
+                        + "; use the build that wrote it, or start with an empty data folder");
             }
-            T value = content.read(format, in);
+            T value = content.apply(in);
             in.expectEnd();
             return value;
         } catch (MalformedException e) {

@@ -12,11 +12,12 @@ import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.RingSteps;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RingConsensusTest {
 
@@ -193,46 +194,24 @@ class RingConsensusTest {
         assertThat(desk.keeper.ring()).isEqualTo(FIRST);
     }
 
-    @Test
-    void aRingThatWasKeptBeforeClustersHadIdsIsReadAndGetsOneWithTheNextChange() {
-        byte[] kept = RingFiles.ring(FIRST);
-        // Without the cluster, and without the number of caches.
-        byte[] former = new byte[kept.length - 17];
-        former[0] = 1;
-        System.arraycopy(kept, 17, former, 1, former.length - 1);
-        desk.store.kept.put(RingFiles.DECIDED, former);
+    @ParameterizedTest
+    @ValueSource(bytes = {1, 2, 4})
+    void rejectsRingFileOfAnotherFormatVersion(byte format) {
+        byte[] file = RingFiles.ring(FIRST);
+        file[0] = format;
+        desk.store.kept.put(RingFiles.DECIDED, file);
 
-        desk.restart();
-
-        Ring without = Objects.requireNonNull(desk.keeper.ring());
-        assertThat(without).isEqualTo(FIRST.in(ClusterId.NONE));
-        Ring named = step(without, HEAVIER);
-        assertThat(named.cluster()).isNotEqualTo(ClusterId.NONE);
-        desk.receive(B, new RingMessage.Decided(1, named));
-        assertThat(desk.keeper.ring()).isEqualTo(named);
+        assertThatThrownBy(desk::restart)
+                .hasMessageContainingAll("ring/decided", "has format " + format, "use the build that wrote it");
     }
 
     @Test
-    void aRingThatWasKeptBeforeItHadCachesIsRead() {
-        byte[] former = Arrays.copyOf(RingFiles.ring(FIRST), RingFiles.ring(FIRST).length - 1);
-        former[0] = 2;
-        desk.store.kept.put(RingFiles.DECIDED, former);
-
-        desk.restart();
-
-        assertThat(desk.keeper.ring()).isEqualTo(FIRST);
-    }
-
-    @Test
-    void whatIsKeptInAFormatOfTheFutureOrDamagedIsNamed() {
-        desk.store.kept.put(RingFiles.DECIDED, new byte[] {9});
-        assertThatThrownBy(desk::restart).hasMessageContainingAll("ring/decided", "format 9");
-
-        desk.store.kept.put(RingFiles.DECIDED, new byte[] {1, 1});
+    void namesDamagedFileAndItsRemedy() {
+        desk.store.kept.put(RingFiles.DECIDED, new byte[] {3, 1});
         assertThatThrownBy(desk::restart).hasMessageContainingAll("ring/decided", "damaged", "copy it from a node");
 
         desk.store.kept.remove(RingFiles.DECIDED);
-        desk.store.kept.put(RingFiles.VOTE, new byte[] {1});
+        desk.store.kept.put(RingFiles.VOTE, new byte[] {3});
         assertThatThrownBy(desk::restart).hasMessageContainingAll("ring/vote", "do not delete");
     }
 

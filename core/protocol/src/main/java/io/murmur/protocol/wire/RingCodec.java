@@ -103,13 +103,8 @@ public final class RingCodec {
     }
 
     public static Ring readRing(WireReader in) {
-        return CacheSettingsCodec.readAll(in, readRingWithoutCaches(in));
-    }
-
-    /** Reads a ring as it was written before it had caches. */
-    public static Ring readRingWithoutCaches(WireReader in) {
         ClusterId cluster = readCluster(in);
-        return readRingWithoutCluster(in).in(cluster);
+        return CacheSettingsCodec.readAll(in, readOwnership(in).in(cluster));
     }
 
     static void writeCluster(WireWriter out, ClusterId cluster) {
@@ -121,8 +116,8 @@ public final class RingCodec {
         return new ClusterId(in.readLong(), in.readLong());
     }
 
-    /** Reads a ring as it was written before clusters had ids. */
-    public static Ring readRingWithoutCluster(WireReader in) {
+    /** Reads the part of a ring between its cluster id and its caches. */
+    private static Ring readOwnership(WireReader in) {
         long epoch = in.readVarint();
         int partitions = in.readCount(Slots.COUNT);
         int replicas = in.readCount(Ring.MAX_REPLICAS);
