@@ -1,4 +1,4 @@
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +15,8 @@ class CrowdTest {
 
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    private static Crowd acquainted(long seed, CrowdConditions conditions) {
-        Crowd crowd = new Crowd(seed, conditions);
+    private static GossipCrowd acquainted(long seed, CrowdConditions conditions) {
+        GossipCrowd crowd = new GossipCrowd(seed, conditions);
         crowd.startAll();
         assertThat(crowd.secondsUntil(crowd::allAreAliveToAll, LONG)).isNotNaN();
         crowd.run(Duration.ofSeconds(40));
@@ -26,7 +26,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void aHundredNodesKnowEachOtherSoon(long seed) {
-        Crowd crowd = new Crowd(seed, CrowdConditions.calm(100).withLoss(0.05));
+        GossipCrowd crowd = new GossipCrowd(seed, CrowdConditions.calm(100).withLoss(0.05));
         crowd.startAll();
 
         assertThat(crowd.secondsUntil(crowd::allAreAliveToAll, LONG)).isLessThan(30);
@@ -35,7 +35,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void anEpochReachesAHundredNodesInLessThanTenSeconds(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(100).withLoss(0.05));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(100).withLoss(0.05));
 
         crowd.gossiper(50).ringEpoch(2);
 
@@ -45,7 +45,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aCrashIsKnownToAllOfAHundredInFifteenSeconds(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(100).withLoss(0.01));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(100).withLoss(0.01));
 
         crowd.crash(50);
 
@@ -55,7 +55,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aCrashIsKnownToAllOfThreeInTenSecondsAndSoIsTheReturn(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(3));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(3));
         crowd.crash(2);
         assertThat(crowd.secondsUntil(() -> crowd.allBelieve(2, false), LONG)).isLessThan(10);
 
@@ -68,7 +68,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void nobodyIsConvictedWronglyInAQuarterOfAnHourOfLossAndPauses(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(40).withLoss(0.05).withPauses(2000, 60));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(40).withLoss(0.05).withPauses(2000, 60));
         long before = crowd.falseConvictions();
 
         crowd.run(Duration.ofMinutes(15));
@@ -80,7 +80,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void whoPausesForLongConvictsNobody(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(20));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(20));
         for (int i = 0; i < 10; i++) {
             crowd.pause(7, Duration.ofSeconds(45));
             crowd.run(Duration.ofSeconds(50));
@@ -95,7 +95,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aCutOneWayIsNoticedAtBothEndsAndByNobodyElse(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(10));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(10));
         crowd.cut(3, 7);
 
         double seconds = crowd.secondsUntil(
@@ -119,7 +119,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void whoIsCutOffFromAllIsDeadToThemAndComesBackWithTheRingThatItMissed(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(12));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(12));
         for (int node = 1; node < 12; node++) {
             crowd.cut(0, node);
             crowd.cut(node, 0);
@@ -142,7 +142,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void whoIsRemovedDoesNotComeBackThoughSomeForgetLater(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(20));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(20));
         NodeId removed = crowd.id(9);
         crowd.crash(9);
         for (int node = 0; node < 20; node++) {
@@ -164,7 +164,7 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void aRestartIsANewLifeToAll(long seed) {
-        Crowd crowd = acquainted(seed, CrowdConditions.calm(20).withLoss(0.02));
+        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(20).withLoss(0.02));
         long generation = crowd.gossiper(4).own().digest().generation();
         crowd.crash(4);
         crowd.start(4);
@@ -179,7 +179,7 @@ class CrowdTest {
     void equalSeedsAreEqualRuns() {
         long[] bytes = new long[2];
         for (int i = 0; i < 2; i++) {
-            Crowd crowd = acquainted(1, CrowdConditions.calm(30).withLoss(0.05).withPauses(2000, 20));
+            GossipCrowd crowd = acquainted(1, CrowdConditions.calm(30).withLoss(0.05).withPauses(2000, 20));
             crowd.run(Duration.ofMinutes(2));
             bytes[i] = crowd.bytes();
         }
@@ -187,7 +187,7 @@ class CrowdTest {
         assertThat(bytes[0]).isPositive().isEqualTo(bytes[1]);
     }
 
-    private static LivenessState standing(Crowd crowd, int observer, int node) {
+    private static LivenessState standing(GossipCrowd crowd, int observer, int node) {
         return crowd.gossiper(observer).endpoints().stream()
                 .filter(view -> view.state().digest().node().equals(crowd.id(node)))
                 .findFirst()
@@ -195,7 +195,7 @@ class CrowdTest {
                 .standing();
     }
 
-    private static boolean everybodyKnowsLaterThan(Crowd crowd, int node, long generation) {
+    private static boolean everybodyKnowsLaterThan(GossipCrowd crowd, int node, long generation) {
         for (int observer = 0; observer < crowd.nodes(); observer++) {
             var state = crowd.gossiper(observer).endpoint(crowd.id(node));
             if (state == null || state.digest().generation() <= generation) {

@@ -1,4 +1,4 @@
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +37,7 @@ class LargeCrowdTest {
     }
 
     private static long falseConvictionsInSixHours(long seed) {
-        Crowd crowd = new Crowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
+        GossipCrowd crowd = new GossipCrowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
         crowd.startAll();
         crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
         crowd.run(Duration.ofMinutes(1));
@@ -48,7 +48,7 @@ class LargeCrowdTest {
 
     @Test
     void anEpochReachesAThousandNodesInFifteenSecondsAndACrashIsKnownToAllInAMinute() {
-        Crowd crowd = new Crowd(1, CrowdConditions.calm(1000).withLoss(0.01));
+        GossipCrowd crowd = new GossipCrowd(1, CrowdConditions.calm(1000).withLoss(0.01));
         crowd.startAll();
         assertThat(crowd.secondsUntil(crowd::allAreAliveToAll, LONG)).isLessThan(60);
         crowd.run(Duration.ofSeconds(30));

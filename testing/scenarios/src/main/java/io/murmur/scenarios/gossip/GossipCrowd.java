@@ -1,4 +1,4 @@
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that hears of a newer ring asks the one that has it, which takes two ways over the network, and has it then; either way may be
  * lost, and then the next message says it again.
  */
-final class Crowd {
+final class GossipCrowd {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long GENESIS_MILLIS = 1_700_000_000_000L;
@@ -57,7 +57,7 @@ final class Crowd {
     private long messages;
     private long falseConvictions;
 
-    Crowd(long seed, CrowdConditions conditions) {
+    GossipCrowd(long seed, CrowdConditions conditions) {
         this.conditions = conditions;
         this.random = new SplittableRandom(seed);
         for (int i = 0; i < conditions.nodes(); i++) {

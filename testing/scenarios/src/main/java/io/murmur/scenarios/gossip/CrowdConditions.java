@@ -1,9 +1,9 @@
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import io.murmur.gossip.GossipSettings;
 
 /**
- * What a {@link Crowd} lives in. Messages take 0.2 to 2 ms, one in 500 up to 200 ms; each node's wall clock is up to a second off.
+ * What a {@link GossipCrowd} lives in. Messages take 0.2 to 2 ms, one in 500 up to 200 ms; each node's wall clock is up to a second off.
  *
  * @param nodes how many
  * @param settings what the gossipers go by

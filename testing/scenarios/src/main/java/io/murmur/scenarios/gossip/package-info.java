@@ -3,11 +3,11 @@
  * nodes and an hour; this one carries gossip only.
  *
  * <ul>
- *   <li>{@link io.murmur.gossip.scale.GossipScale}: the table, and how to print it.
- *   <li>{@code Crowd}, {@code CrowdConditions}: many gossipers on one queue of events under a seed, with loss, pauses, crashes and cuts.
+ *   <li>{@link io.murmur.scenarios.gossip.GossipScale}: the table, and how to print it.
+ *   <li>{@code GossipCrowd}, {@code CrowdConditions}: many gossipers on one queue of events under a seed, with loss, pauses, crashes and cuts.
  * </ul>
  */
 @NullMarked
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import org.jspecify.annotations.NullMarked;

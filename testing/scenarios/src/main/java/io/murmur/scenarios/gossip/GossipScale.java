@@ -1,4 +1,4 @@
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ public final class GossipScale {
 
     /** At 1 % loss. */
     private String spread(int nodes) {
-        Crowd crowd = new Crowd(seed, CrowdConditions.calm(nodes).withLoss(0.01));
+        GossipCrowd crowd = new GossipCrowd(seed, CrowdConditions.calm(nodes).withLoss(0.01));
         crowd.startAll();
         double acquainted = crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
         crowd.run(MINUTE);
@@ -113,7 +113,7 @@ public final class GossipScale {
 
     /** Nobody dies; each node pauses for two seconds once a minute on the average. */
     private String watch(int nodes, double loss) {
-        Crowd crowd = new Crowd(
+        GossipCrowd crowd = new GossipCrowd(
                 seed, CrowdConditions.calm(nodes).withLoss(loss).withPauses(PAUSE_MILLIS, SECONDS_BETWEEN_PAUSES));
         crowd.startAll();
         crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
