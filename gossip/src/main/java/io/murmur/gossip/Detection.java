@@ -71,7 +71,7 @@ final class Detection {
         private boolean alive;
         private long changedAtMillis;
 
-        private Belief(PhiAccrual accrual, long nowMillis) {
+        Belief(PhiAccrual accrual, long nowMillis) {
             this.accrual = accrual;
             this.changedAtMillis = nowMillis;
         }

@@ -34,7 +34,7 @@ class ExchangeTest {
         EndpointTable hearsay = new EndpointTable(
                 new Actor(1).state(),
                 GossipSettings.DEFAULT,
-                state -> new Endpoint(state, new PhiAccrual(10, 1000, 100, 0), 0),
+                state -> new Endpoint(state, new Detection.Belief(new PhiAccrual(10, 1000, 100, 0), 0)),
                 new Findings() {
                     @Override
                     public void met(Endpoint endpoint, boolean direct) {}
