@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -237,8 +238,18 @@ class AnyCatchUpTest {
 
     @Test
     void whatAMajorityOfTheOldOwnersAcknowledgedIsHeldInTheEnd() {
+        assertNothingLost(1, 40);
+    }
+
+    @Test
+    @Tag("soak")
+    void losesNothingUnderManySeeds() {
+        assertNothingLost(41, SEEDS);
+    }
+
+    private static void assertNothingLost(int firstSeed, int lastSeed) {
         int cells = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
             Scenario scenario = new Scenario(seed, Plant.NONE);
             scenario.run();
 
@@ -250,7 +261,7 @@ class AnyCatchUpTest {
                     .isZero();
             cells += scenario.acknowledged.size();
         }
-        assertThat(cells).isGreaterThan(SEEDS * 10);
+        assertThat(cells).isGreaterThan((lastSeed - firstSeed + 1) * 10);
     }
 
     @Test

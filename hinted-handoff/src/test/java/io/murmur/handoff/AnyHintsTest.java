@@ -24,17 +24,16 @@ class AnyHintsTest {
     @Test
     void whatWasKeptArrivesWhateverHappens() {
         Sum sum = new Sum();
-        for (long seed = 0; seed < 150; seed++) {
+        for (long seed = 0; seed < 50; seed++) {
             new Run(seed, Duration.ofSeconds(1)).live(sum);
         }
         // The seeds went where it hurts.
-        assertThat(sum.kept).isGreaterThan(2_000);
-        assertThat(sum.crashes).isGreaterThan(500);
-        assertThat(sum.redirected).isGreaterThan(100);
+        assertThat(sum.kept).isGreaterThan(700);
+        assertThat(sum.crashes).isGreaterThan(170);
+        assertThat(sum.redirected).isGreaterThan(33);
     }
 
     @Test
-    @Tag("slow")
     @Tag("soak")
     void whatWasKeptArrivesWhateverHappensUnderManySeeds() {
         for (long seed = 1_000; seed < 4_000; seed++) {

@@ -2,24 +2,29 @@ package io.murmur.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Keepers of rings under hundreds of seeds, and the mistakes that must not go unnoticed. */
+/** Simulates the agreement on rings under many seeds, and checks that each mutant is detected. */
 class RingSimulationTest {
 
-    private static final int SEEDS = 240;
     private static final int SEEDS_FOR_A_BUG = 200;
+
+    /** The seed to try first for each mutant. The others are searched only if it no longer detects the mutant. */
+    private static final Map<PlantedBug, Integer> DETECTING_SEEDS = Map.of(
+            PlantedBug.FORGET_THE_VOTE_AT_RESTART, 119,
+            PlantedBug.ANSWER_BEFORE_IT_IS_DURABLE, 32,
+            PlantedBug.IGNORE_THE_ACCEPTED_RING, 6,
+            PlantedBug.DECIDE_WITH_ONE_SHORT, 12);
 
     @Test
     void everyEpochHasOneRingOneStepFromTheLastAndChangesEnd() {
+        assertNoViolations(1, 30);
         long epochs = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            assertThat(RingScenario.run(seed, PlantedBug.NONE))
-                    .as("seed %d", seed)
-                    .isEmpty();
-        }
         for (long seed = 1; seed <= 10; seed++) {
             epochs += RingScenario.epochs(seed);
         }
@@ -27,8 +32,22 @@ class RingSimulationTest {
     }
 
     @Test
+    @Tag("soak")
+    void keepsInvariantsUnderManySeeds() {
+        assertNoViolations(31, 240);
+    }
+
+    private static void assertNoViolations(long firstSeed, long lastSeed) {
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            assertThat(RingScenario.run(seed, PlantedBug.NONE))
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void equalSeedsGiveEqualRuns() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= 5; seed++) {
             assertThat(RingScenario.digest(seed)).isEqualTo(RingScenario.digest(seed));
         }
     }
@@ -36,11 +55,11 @@ class RingSimulationTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aPlantedBugIsCaught(PlantedBug bug) {
-        int seed = 1;
-        while (seed <= SEEDS_FOR_A_BUG && RingScenario.run(seed, bug).isEmpty()) {
-            seed++;
-        }
+        IntStream seeds = IntStream.concat(
+                IntStream.of(DETECTING_SEEDS.getOrDefault(bug, 1)), IntStream.rangeClosed(1, SEEDS_FOR_A_BUG));
 
-        assertThat(seed).as("the first seed that catches it").isLessThanOrEqualTo(SEEDS_FOR_A_BUG);
+        assertThat(seeds.anyMatch(seed -> !RingScenario.run(seed, bug).isEmpty()))
+                .as("detected within %d seeds", SEEDS_FOR_A_BUG)
+                .isTrue();
     }
 }

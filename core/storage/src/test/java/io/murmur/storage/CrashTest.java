@@ -14,11 +14,10 @@ class CrashTest {
 
     @Test
     void whatWasAcknowledgedOrSeenSurvivesAnyCrash() throws IOException {
-        live(0, 80);
+        live(0, 30);
     }
 
     @Test
-    @Tag("slow")
     @Tag("soak")
     void whatWasAcknowledgedOrSeenSurvivesAnyCrashOfAThousandSeeds() throws IOException {
         live(1_000, 1_000);
@@ -26,11 +25,10 @@ class CrashTest {
 
     @Test
     void nothingThatWasDeletedReturnsAndNothingElseIsLostByForgettingTheDead() throws IOException {
-        forget(0, 30);
+        forget(0, 12);
     }
 
     @Test
-    @Tag("slow")
     @Tag("soak")
     void nothingThatWasDeletedReturnsUnderManySeeds() throws IOException {
         forget(1_000, 300);

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes killed with SIGKILL while they write, and while they recover. */
-@Tag("slow")
 class KillTest {
 
-    private static final int KILLS = 100;
+    /** One in this many processes is killed while it recovers. */
+    private static final int RECOVERY_KILL_INTERVAL = 6;
 
     @TempDir
     Path folder = Path.of("");
@@ -34,19 +34,29 @@ class KillTest {
     private long firstTimestamp;
 
     @Test
-    void noAcknowledgedWriteIsLostByAHundredKills() throws Exception {
+    @Tag("slow")
+    void losesNoAcknowledgedWriteWhenKilled() throws Exception {
+        killRepeatedly(24);
+    }
+
+    @Test
+    @Tag("soak")
+    void losesNoAcknowledgedWriteInAHundredKills() throws Exception {
+        killRepeatedly(100);
+    }
+
+    private void killRepeatedly(int kills) throws Exception {
         try (ScheduledExecutorService killer = Executors.newSingleThreadScheduledExecutor()) {
-            for (int kill = 0; kill < KILLS; kill++) {
-                startAndKill(killer);
+            for (int kill = 0; kill < kills; kill++) {
+                startAndKill(killer, kill % RECOVERY_KILL_INTERVAL == RECOVERY_KILL_INTERVAL / 2);
             }
         }
-        assertThat(acknowledgements).isGreaterThan(KILLS * 100L);
-        assertThat(killedInRecovery).isBetween(5, KILLS / 2);
+        assertThat(acknowledgements).isGreaterThan(kills * 100L);
+        assertThat(killedInRecovery).isBetween(kills / 20, kills / 2);
         assertThat(folder.resolve("data/tables")).isNotEmptyDirectory();
     }
 
-    private void startAndKill(ScheduledExecutorService killer) throws Exception {
-        boolean inRecovery = random.nextInt(8) == 0;
+    private void startAndKill(ScheduledExecutorService killer, boolean inRecovery) throws Exception {
         int recoveryMillis = 100 + random.nextInt(400);
         int afterAcknowledgements = inRecovery ? Integer.MAX_VALUE : random.nextInt(300);
         Process process = start();

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What takes long. */
-@Tag("slow")
 @Tag("soak")
 class LargeCrowdTest {
 
