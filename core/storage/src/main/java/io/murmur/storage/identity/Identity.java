@@ -12,7 +12,6 @@ import java.util.UUID;
 public final class Identity {
 
     private static final String FILE = "identity/node-id";
-    private static final String GENERATION = "identity/generation";
 
     private Identity() {}
 
@@ -29,23 +28,6 @@ public final class Identity {
         NodeId fresh = NodeId.of(UUID.randomUUID());
         replace(disk, FILE, (fresh + "\n").getBytes(StandardCharsets.US_ASCII));
         return fresh;
-    }
-
-    /** The generation of the last life on this data folder; 0 when there was none. */
-    static long generation(Disk disk) throws IOException {
-        if (!disk.list("identity").contains(GENERATION)) {
-            return 0;
-        }
-        String text = new String(DiskFiles.readAll(disk, GENERATION), StandardCharsets.US_ASCII).strip();
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new IOException(GENERATION + " in the data folder is damaged: it should hold a number", e);
-        }
-    }
-
-    static void keepGeneration(Disk disk, long generation) throws IOException {
-        replace(disk, GENERATION, (generation + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Writes a small file so that a crash leaves the old one or the new one, whole. */

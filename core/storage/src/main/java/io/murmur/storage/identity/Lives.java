@@ -56,10 +56,7 @@ public final class Lives {
                 closed = isClosed ? former.getLast() : closed;
             }
         }
-        long last = Identity.generation(disk);
-        if (last > 0 && !former.contains(last)) {
-            former.add(last); // Of a version that kept no other.
-        }
+        long last = former.isEmpty() ? 0 : former.getLast();
         Lives lives = new Lives(disk, former, closed);
         lives.raise(Math.max(last + 1, wallMillis));
         return lives;
@@ -72,7 +69,6 @@ public final class Lives {
         // One more than are told, since the present one is no former one.
         generations = List.copyOf(next.subList(Math.max(0, next.size() - IdentityClaim.MAX_FORMER - 1), next.size()));
         write(closed);
-        Identity.keepGeneration(disk, generation);
     }
 
     /** Notes that the present life has ended in order: whoever goes on from here is its successor, wherever that is. */
