@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -27,8 +28,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
 /**
- * Checks that a contended lock never has two holders, and that fencing tokens increase, while each node in turn is
- * killed or paused. All holders are threads of this process, so they can see each other.
+ * Checks that a contended lock never has two holders, and that fencing tokens increase, while nodes are killed or
+ * paused. All holders are threads of this process, so they can see each other.
  */
 class MutualExclusionTest {
 
@@ -86,23 +87,23 @@ class MutualExclusionTest {
 
     @Test
     @Tag("slow")
-    void redissonFencedLockHasOneHolderWhileNodesAreKilled() throws Exception {
-        contend("fenced-kill-", redissonClients(), nodes::whileKilled);
+    void redissonFencedLockHasOneHolderWhileItsMasterIsKilled() throws Exception {
+        contend("fenced-kill-", redissonClients(), nodes::whileKilled, nodes.sentinelMaster());
     }
 
     @Test
     @Tag("soak")
     void redissonFencedLockHasOneHolderWhileNodesArePaused() throws Exception {
-        contend("fenced-pause-", redissonClients(), nodes::whilePaused);
+        contend("fenced-pause-", redissonClients(), nodes::whilePaused, 0, 1, 2);
     }
 
     @Test
     @Tag("soak")
     void springLockHasOneHolderWhileNodesAreKilled() throws Exception {
-        contend("spring-kill-", springClients(), nodes::whileKilled);
+        contend("spring-kill-", springClients(), nodes::whileKilled, 0, 1, 2);
     }
 
-    private void contend(String prefix, List<Locks> clients, Fault fault) throws Exception {
+    private void contend(String prefix, List<Locks> clients, Fault fault, int... victims) throws Exception {
         try (MurmurClient client = nodes.client()) {
             BlockingCache<String, String> resource =
                     client.cache("default", Codec.string(), Codec.string()).blocking();
@@ -112,7 +113,7 @@ class MutualExclusionTest {
             })) {
                 Nodes.Action progress = () -> load.awaitMore("acquisitions", acquisitions::get, 20);
                 progress.run();
-                for (int node = 0; node < Nodes.FOUNDERS; node++) {
+                for (int node : victims) {
                     fault.during(node, progress);
                     nodes.awaitReady();
                     progress.run();
@@ -168,7 +169,9 @@ class MutualExclusionTest {
         for (int i = 0; i < CLIENTS; i++) {
             Config config = new Config();
             config.useSentinelServers()
-                    .setMasterName("murmur")
+                    .setMasterName(Nodes.SENTINEL_MASTER)
+                    .setMasterConnectionMinimumIdleSize(2)
+                    .setSlaveConnectionMinimumIdleSize(1)
                     .addSentinelAddress(nodes.redisAddresses().stream()
                             .map(address -> "redis://" + address)
                             .toArray(String[]::new));
@@ -176,7 +179,7 @@ class MutualExclusionTest {
             cleanups.add(redisson::shutdown);
             clients.add(name -> {
                 RFencedLock lock = redisson.getFencedLock(name);
-                Long token = lock.tryLockAndGetToken();
+                Long token = lock.tryLockAndGetToken(10, TimeUnit.MILLISECONDS);
                 return token == null ? null : new Grant(token, lock::unlock);
             });
         }

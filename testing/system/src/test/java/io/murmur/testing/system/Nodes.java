@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.lettuce.core.RedisClient;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,6 +26,7 @@ final class Nodes implements AutoCloseable {
 
     static final int FOUNDERS = 3;
     static final int NEWCOMER = FOUNDERS;
+    static final String SENTINEL_MASTER = "murmur";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -83,6 +86,15 @@ final class Nodes implements AutoCloseable {
         return IntStream.range(0, FOUNDERS)
                 .mapToObj(node -> cluster.host(node) + ":" + cluster.respPort(node))
                 .toList();
+    }
+
+    /** Returns the node that Sentinel clients send their commands to. */
+    int sentinelMaster() {
+        try (RedisClient redis = RedisClient.create("redis://" + redisAddresses().getFirst());
+                var sentinel = redis.connectSentinel()) {
+            var master = (InetSocketAddress) sentinel.sync().getMasterAddrByName(SENTINEL_MASTER);
+            return master.getPort() - cluster.respPort(0);
+        }
     }
 
     /** Kills a node with SIGKILL, runs the action, and restarts the node. */
