@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 /** Waits on conditions. */
 public final class Await {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private Await() {}
 

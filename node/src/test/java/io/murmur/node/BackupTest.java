@@ -38,6 +38,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -419,6 +420,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("slow")
     void aCacheIsRestoredAsItWasAtAMoment() throws Exception {
         Instant beforeTheMistake;
         Instant afterIt;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups at {@code s3://}, as an operator makes and restores them. */
 @Timeout(180)
 @ExtendWith(TestBucket.Extension.class)
+@Tag("slow")
 class BucketBackupTest {
 
     @TempDir

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.CallOptions;
@@ -11,6 +11,7 @@ import io.murmur.client.MurmurException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,9 +156,13 @@ class ClusterOverTlsTest {
             cluster.reloadSecurityFiles();
             log.await("refused 127.0.0.1", "user 'alice' is no user any more");
             Await.until("no node has her", () -> client.connectedNodes() == 0);
-            assertThatThrownBy(() -> cache.get("key"))
-                    .isInstanceOf(MurmurException.NotAuthenticated.class)
-                    .hasMessageContaining("127.0.0.1:" + cluster.port("a"));
+            // The client keeps trying to connect until the timeout of the request.
+            CallOptions brief = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300));
+            Await.until(
+                    "a read fails as not authenticated and names the node",
+                    Duration.ofMinutes(1),
+                    () -> catchThrowable(() -> cache.get("key", brief)) instanceof MurmurException.NotAuthenticated e
+                            && String.valueOf(e.getMessage()).contains("127.0.0.1:" + cluster.port("a")));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
@@ -143,8 +143,7 @@ class ClusterTest {
 
             cluster.stop("c");
             cache.put("key", "new", QUORUM);
-            assertThatThrownBy(() -> cache.put("key", "newest", CallOptions.at(ConsistencyLevel.ALL)))
-                    .isInstanceOf(MurmurException.Unavailable.class);
+            awaitUnavailableAtAll(cache, "newest");
             cluster.start("c");
             cluster.awaitConnected();
 
@@ -212,9 +211,7 @@ class ClusterTest {
             Ring ring = Objects.requireNonNull(stranger.ringIfFormed());
             assertThat(ring.member(stranger.self())).isNull();
             assertThat(ring.member(former)).isNotNull();
-            assertThatThrownBy(
-                            () -> TestCluster.strings(client).put("key", "value", CallOptions.at(ConsistencyLevel.ALL)))
-                    .isInstanceOf(MurmurException.Unavailable.class);
+            awaitUnavailableAtAll(TestCluster.strings(client), "value");
             TestCluster.strings(client).put("key", "value", QUORUM);
         }
     }
@@ -277,6 +274,16 @@ class ClusterTest {
                 assertThat(cache.get("key-" + i, QUORUM)).contains("value-" + i);
             }
         }
+    }
+
+    /** A client retries until its timeout, so that is short. A stall of the machine then gives a timeout, which is retried. */
+    private static void awaitUnavailableAtAll(BlockingCache<String, String> cache, String value) {
+        CallOptions brief = CallOptions.at(ConsistencyLevel.ALL).withTimeout(Duration.ofMillis(300));
+        Await.until("a write at ALL is unavailable", () -> {
+            Throwable failure = catchThrowable(() -> cache.put("key", value, brief));
+            assertThat(failure).isInstanceOfAny(MurmurException.Unavailable.class, MurmurException.Timeout.class);
+            return failure instanceof MurmurException.Unavailable;
+        });
     }
 
     private static long ownedBy(TestCluster cluster, String observer, NodeId owner) {

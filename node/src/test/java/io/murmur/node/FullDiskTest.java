@@ -20,12 +20,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three node processes, each on a small file system of its own that is filled and emptied again. Needs root, to mount them. */
-@Tag("slow")
 class FullDiskTest {
 
     private static final int NODES = 3;
@@ -39,9 +37,19 @@ class FullDiskTest {
     Path folder = Path.of("");
 
     /** Where nothing must stay free the file system itself says that it is full, in the middle of whatever is being written. */
-    @ParameterizedTest
-    @ValueSource(strings = {"0.05", "0"})
-    void aFullDiskRefusesWritesByNameAndNothingElseAndIsOverOnceThereIsRoom(String floor) throws Exception {
+    @Test
+    @Tag("slow")
+    void aFullDiskRefusesWritesByNameAndNothingElseAndIsOverOnceThereIsRoom() throws Exception {
+        fillAndEmpty("0");
+    }
+
+    @Test
+    @Tag("soak")
+    void refusesWritesBelowTheFreeDiskFloorUntilThereIsRoom() throws Exception {
+        fillAndEmpty("0.05");
+    }
+
+    private void fillAndEmpty(String floor) throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
         try (LocalCluster cluster = cluster(floor)) {
             try (MurmurClient client = NodeProcesses.client(cluster)) {

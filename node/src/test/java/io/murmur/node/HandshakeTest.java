@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -230,6 +231,7 @@ class HandshakeTest {
     }
 
     @Test
+    @Tag("slow")
     void whoeverDoesNotGreetSoonIsClosed() throws IOException {
         try (RawConnection silent = new RawConnection(port);
                 RawConnection slow = new RawConnection(port)) {

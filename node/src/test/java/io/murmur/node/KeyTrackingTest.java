@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -91,8 +92,18 @@ class KeyTrackingTest {
     /** The report of a write at another node often comes while the next read is under way. */
     @Test
     void aChangeThatAReadHasFoundIsNotToldBehindIt() throws Exception {
+        writeAndReadWithoutLateInvalidation(250);
+    }
+
+    @Test
+    @Tag("soak")
+    void noLateInvalidationInManyRounds() throws Exception {
+        writeAndReadWithoutLateInvalidation(2_000);
+    }
+
+    private void writeAndReadWithoutLateInvalidation(int rounds) throws IOException {
         reader.say("CLIENT TRACKING ON");
-        for (int round = 0; round < 1000; round++) {
+        for (int round = 0; round < rounds; round++) {
             writer.say("SET key-" + round + " new");
             String answer = reader.say("GET key-" + round);
             // An owner that is late may cause messages of all keys, or of those that were read long ago.

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A thousand callers in four processes want the same value, and the database is asked once. */
-@Tag("slow")
 @Timeout(120)
 class OneLoadTest {
 
@@ -61,6 +60,7 @@ class OneLoadTest {
                                     .toString(),
                             "-Xmx128m",
                             "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
                             "-cp",
                             System.getProperty("java.class.path"),
                             LoadingProcess.class.getName(),
@@ -148,6 +148,7 @@ class OneLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void aMissIsLoadedOnceAndAStaleValueIsAnsweredMeanwhile() throws Exception {
         ask("hot");
         assertThat(answers()).containsOnly("value-1");
@@ -173,6 +174,7 @@ class OneLoadTest {
     }
 
     @Test
+    @Tag("soak")
     void whenTheProcessThatRefreshesIsKilledOneOtherLoadsAndAllGetTheFormerValueMeanwhile() throws Exception {
         ask("hot");
         answers();
@@ -193,6 +195,7 @@ class OneLoadTest {
     }
 
     @Test
+    @Tag("slow")
     void whenTheProcessThatLoadsIsKilledOneOtherLoads() throws Exception {
         killsNext.set(true);
 

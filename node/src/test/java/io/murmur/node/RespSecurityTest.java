@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -274,7 +275,9 @@ class RespSecurityTest {
         assertThat(client.isClosed()).isTrue();
     }
 
+    /** The only test that waits for the periodic check of the security files. */
     @Test
+    @Tag("slow")
     void whoIsTakenOutOfTheFileIsClosed() throws Exception {
         client.say("AUTH rita ritarita");
         files.users(SecurityFiles.user("alice", "{ \"*\": [read, write] }"));

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -255,6 +256,7 @@ class RespTogetherTest {
     }
 
     @Test
+    @Tag("slow")
     void aScriptWithoutEndHoldsUpNobodyElse() throws Exception {
         one.send("EVAL", "while true do end", "2", "{a}1", "{a}2");
         int done = 0;

@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.node.cli.Main;
+import io.murmur.node.cli.TrainingRun;
 import io.murmur.security.Users;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,7 @@ class SecurityCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void whatTheUserCommandPrintsLetsThatUserIn() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
@@ -180,7 +183,8 @@ class SecurityCommandsTest {
 
     private Ended start(SecurityFiles files, String... changes) {
         StringBuilder yaml =
-                new StringBuilder("data: " + folder.resolve("data") + "\nhttp.port: 0\nresp.port: 0\nport: 7998\n");
+                new StringBuilder("data: " + folder.resolve("data") + "\nhttp.port: 0\nresp.port: 0\nport: "
+                        + TrainingRun.freePort() + "\n");
         files.settings()
                 .forEach((key, value) ->
                         yaml.append(key).append(": ").append(value).append('\n'));

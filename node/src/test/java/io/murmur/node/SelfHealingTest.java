@@ -234,10 +234,11 @@ class SelfHealingTest {
         assertThat(err.toString()).contains("--key and --partition exclude each other");
     }
 
+    /** Has a cluster of its own, because a cleared cache shows a tombstone for a key that was never written. */
     @Test
     void aKeyIsShownAsEachOwnerHoldsIt() throws Exception {
-        TestCluster cluster = THREE_NODES.get();
-        try (MurmurClient client = cluster.client()) {
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
+                MurmurClient client = cluster.client()) {
             Node a = cluster.node("a");
             BlockingCache<byte[], byte[]> bytes =
                     client.cache("default", Codec.bytes(), Codec.bytes()).blocking();

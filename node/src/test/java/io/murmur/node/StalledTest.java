@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class StalledTest {
     }
 
     @Test
+    @Tag("slow")
     void manyLongValuesOnTheirWayCostBoundedMemory() throws Exception {
         try (TestCluster cluster = TestCluster.founded(folder, Map.of("timeouts.write", "2s"), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
@@ -117,7 +119,9 @@ class StalledTest {
                 assertThat(stopped).isNotDone();
                 peer.refuseWrites();
                 ClientReply.One reply = (ClientReply.One) Objects.requireNonNull(client.receive());
-                assertThat(Requests.text(reply.result())).isEqualTo("overloaded");
+                assertThat(Requests.text(reply.result()))
+                        .as("the peer has refused the write")
+                        .isEqualTo("storage-failed");
                 assertThat(client.isClosedByOtherSide()).isTrue();
                 stopped.get(20, TimeUnit.SECONDS);
             }

@@ -95,10 +95,9 @@ public final class TestCluster implements AutoCloseable {
         flags.put("partitions", "16");
         flags.put("storage.free-disk-floor", "0");
         flags.put("storage.row-cache-bytes", "16MiB");
-        // Longer than in production, so that a busy machine is not taken for a fault; what is lost is lost all the
-        // same.
-        flags.put("timeouts.read", "3s");
-        flags.put("timeouts.write", "3s");
+        // Long enough that a stall of the machine is not taken for a fault.
+        flags.put("timeouts.read", "10s");
+        flags.put("timeouts.write", "10s");
         flags.put("timeouts.drain", "5s");
         flags.putAll(settings);
         for (int i = 0; i < changes.length; i += 2) {
@@ -226,7 +225,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** A client of all running nodes. */
     public MurmurClient client() {
-        MurmurClient.Builder builder = asClient.apply(MurmurClient.builder().callTimeout(Duration.ofSeconds(10)));
+        MurmurClient.Builder builder = asClient.apply(MurmurClient.builder().callTimeout(Duration.ofSeconds(20)));
         running.keySet().forEach(name -> builder.seed("127.0.0.1:" + port(name)));
         return builder.build();
     }

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +115,17 @@ class WireSecurityTest {
 
     private MurmurException refused(UnaryOperator<MurmurClient.Builder> with) {
         return catchThrowableOfType(MurmurException.class, () -> client(with).close());
+    }
+
+    /** Waits for a refusal that a client retries until its start timeout, which is therefore short. */
+    private static void awaitRefusal(String reason, Supplier<MurmurClient.Builder> client) {
+        Await.until("a refusal with: " + reason, () -> {
+            MurmurException failure = catchThrowableOfType(
+                    MurmurException.class,
+                    () -> client.get().startTimeout(Duration.ofMillis(500)).build().close());
+            assertThat(failure).isNotNull();
+            return String.valueOf(failure.getMessage()).contains(reason);
+        });
     }
 
     // Who is let in.
@@ -198,10 +211,9 @@ class WireSecurityTest {
 
     @Test
     void aPlainTextClientIsToldThatThisPortSpeaksTls() {
-        MurmurException failure =
-                refused(b -> b.credentials("alice", "alicealice").startTimeout(Duration.ofSeconds(5)));
-
-        assertThat(failure).hasMessageContaining("this port speaks TLS and nothing else");
+        awaitRefusal("this port speaks TLS and nothing else", () -> MurmurClient.builder()
+                .seed("127.0.0.1:" + cluster.port("a"))
+                .credentials("alice", "alicealice"));
         log.await("refused 127.0.0.1", "this port speaks TLS and nothing else");
     }
 
@@ -218,16 +230,11 @@ class WireSecurityTest {
     @Test
     void aTlsClientOnAPlainPortIsToldThatItMayBeOne() throws Exception {
         try (TestCluster plain = TestCluster.started(folder.resolve("plain"), "p")) {
-            MurmurException failure = catchThrowableOfType(
-                    MurmurException.class,
+            awaitRefusal(
+                    "it closed the connection during the TLS handshake: it speaks no TLS",
                     () -> MurmurClient.builder()
                             .seed("127.0.0.1:" + plain.port("p"))
-                            .tls(files.file("ca.pem"))
-                            .startTimeout(Duration.ofSeconds(5))
-                            .build());
-
-            assertThat(failure)
-                    .hasMessageContaining("it closed the connection during the TLS handshake: it speaks no TLS");
+                            .tls(files.file("ca.pem")));
             log.await("refused 127.0.0.1", "it speaks TLS, and this side does not");
             try (MurmurClient client = plain.client()) {
                 TestCluster.strings(client).put("key", "value");
@@ -236,6 +243,7 @@ class WireSecurityTest {
     }
 
     @Test
+    @Tag("slow")
     void whoeverSaysNothingOrHalfOfSomethingIsClosedSoon() throws IOException {
         try (RawConnection silent = new RawConnection(cluster.port("a"));
                 RawConnection halfway = new RawConnection(cluster.port("a"))) {

@@ -65,7 +65,7 @@ class StartTest {
                     "in use",
                     "'port'");
             assertRefused(
-                    murmur("node", "--data", data, "--http-port", port), "127.0.0.1:" + port, "in use", "'http.port'");
+                    murmur("node", "--data", data, "--port", "" + TrainingRun.freePort(), "--http-port", port), "127.0.0.1:" + port, "in use", "'http.port'");
         }
     }
 
@@ -185,7 +185,7 @@ class StartTest {
 
     @Test
     void aNodeThatStopsDoesNotWaitLongForAClientThatStays() throws Exception {
-        TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("timeouts.drain", "20s"));
+        TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("timeouts.drain", "2m"));
         cluster.start("a");
         cluster.awaitConnected();
         Duration drain = cluster.configuration("a").drainTimeout();
@@ -224,6 +224,8 @@ class StartTest {
         Process process = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElseThrow(),
                         "--enable-native-access=ALL-UNNAMED",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-Dmurmur.test.log=INFO",
                         "-cp",
                         System.getProperty("java.class.path"),

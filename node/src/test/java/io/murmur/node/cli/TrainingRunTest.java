@@ -7,10 +7,12 @@ import io.murmur.model.ring.Ring;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A training run that fails leaves no archive, and all still works: only this test tells. */
+@Tag("slow")
 final class TrainingRunTest {
 
     /** Three levels; one node away, back, one joining, one leaving. */

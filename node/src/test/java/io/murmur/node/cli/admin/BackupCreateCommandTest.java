@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -172,6 +173,7 @@ class BackupCreateCommandTest {
     @Test
     @ExtendWith(TestBucket.Extension.class)
     @Timeout(180)
+    @Tag("slow")
     void aBackupThatEndsEarlyLeavesOnlyWholeTablesInABucketAndNoList(TestBucket bucket) throws IOException {
         damaged.addAll(List.of("b 1.facts", "c 1.facts"));
 
