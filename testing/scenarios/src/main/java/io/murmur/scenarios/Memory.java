@@ -64,8 +64,8 @@ enum Memory {
     /** The same, while deletions are soon forgotten. */
     FOLLOWED_BRIEFLY(BRIEF.hintWindow, BRIEF.purgeAfter, 0);
 
-    final Duration hintWindow;
-    final Duration purgeAfter;
+    private final Duration hintWindow;
+    private final Duration purgeAfter;
     private final double looseShare;
     private final long maxBytes;
     private final long maxEntries;
@@ -230,5 +230,13 @@ enum Memory {
     static Seeds.Scenario changes(PlantedBug bug) {
         return (seed, transcript) ->
                 ChangeScenario.run(seed, of(seed).scenario(), MurmurProcess.changing(bug, of(seed)), transcript);
+    }
+
+    Duration hintWindow() {
+        return hintWindow;
+    }
+
+    Duration purgeAfter() {
+        return purgeAfter;
     }
 }

@@ -216,7 +216,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (!hasBegun) {
             hasBegun = true;
             for (EngineShard shard : engine.shards()) {
-                bug.atStart(engine.store().purgeBoundaries(shard.index()), memory.purgeAfter, environment);
+                bug.atStart(engine.store().purgeBoundaries(shard.index()), memory.purgeAfter(), environment);
             }
         }
     }
@@ -333,7 +333,7 @@ final class MurmurProcess implements SimulatedProcess {
                 membership,
                 store(membership.partitions()),
                 index -> QuorumSettings.of(caches, index)
-                        .withForgottenAfter(memory.purgeAfter)
+                        .withForgottenAfter(memory.purgeAfter())
                         .withTimeouts(LONGEST_CALL)
                         .withShards(shards),
                 this::hints,
@@ -389,7 +389,7 @@ final class MurmurProcess implements SimulatedProcess {
         return new HintSettings(
                 index,
                 shards,
-                bug.inHintWindow(memory.hintWindow),
+                bug.inHintWindow(memory.hintWindow()),
                 FEW_BYTES,
                 usual.hintsPerSecondToTheLiving(),
                 usual.bytesPerSecondToTheLiving(),
@@ -410,7 +410,7 @@ final class MurmurProcess implements SimulatedProcess {
                 16,
                 64,
                 isPurgedOften ? OFTEN : SELDOM,
-                memory.purgeAfter,
+                memory.purgeAfter(),
                 caches::replicas);
     }
 

@@ -500,7 +500,7 @@ enum PlantedBug {
     TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY {
         @Override
         Duration inHintWindow(Duration window) {
-            return Memory.LONG.hintWindow;
+            return Memory.LONG.hintWindow();
         }
 
         @Override
@@ -902,7 +902,7 @@ enum PlantedBug {
         }
     }
 
-    final Scenario scenario;
+    private final Scenario scenario;
 
     PlantedBug() {
         this(Scenario.CLUSTER);
@@ -910,6 +910,16 @@ enum PlantedBug {
 
     PlantedBug(Scenario scenario) {
         this.scenario = scenario;
+    }
+
+    /** Returns the scenario that detects this mutant, with the mutant applied. */
+    Seeds.Scenario applied() {
+        return scenario.with(this);
+    }
+
+    /** Returns the same scenario without the mutant. */
+    Seeds.Scenario baseline() {
+        return scenario.with(NONE);
     }
 
     /**

@@ -116,7 +116,7 @@ final class SimulationCommand implements Callable<Integer> {
         }
 
         if (!atomic && !changes) {
-            return new Seeds(command, bug.scenario.with(bug), System.out);
+            return new Seeds(command, bug.applied(), System.out);
         }
         Seeds.Scenario asked = atomic ? changes ? Memory.atomicChanges(bug) : Memory.atomic(bug) : Memory.changes(bug);
         return new Seeds(command, asked, System.out);

@@ -33,19 +33,19 @@ final class Life {
     Life(World world, Machine machine) {
         this.world = world;
         this.machine = machine;
-        this.random = world.stream(machine.random);
+        this.random = world.stream(machine.random());
         WorldSettings settings = world.settings();
         this.calendar = new LifeCalendar(world.agenda());
-        this.clock = new SimulatedClock(world.agenda(), () -> machine.skewMillis, random.nextLong(1L << 40));
+        this.clock = new SimulatedClock(world.agenda(), () -> machine.skewMillis(), random.nextLong(1L << 40));
         this.shards = Stream.generate(this::loop).limit(MAX_SHARDS).toList();
         this.control = loop();
         this.log = new SimulatedThread(
-                calendar, () -> taskNanos(settings.logTaskMicros(), machine.diskSlowness), this::run);
+                calendar, () -> taskNanos(settings.logTaskMicros(), machine.diskSlowness()), this::run);
     }
 
     private SimulatedThread loop() {
         return new SimulatedThread(
-                calendar, () -> taskNanos(world.settings().shardTaskMicros(), machine.slowness), this::run);
+                calendar, () -> taskNanos(world.settings().shardTaskMicros(), machine.slowness()), this::run);
     }
 
     private long taskNanos(long mostMicros, int slowness) {
@@ -57,7 +57,7 @@ final class Life {
         run(() -> {
             try {
                 process = factory.start(environment());
-                machine.port.open(clock, this::receive);
+                machine.port().open(clock, this::receive);
             } catch (IOException e) {
                 world.stopped(machine, "cannot start: " + e.getMessage());
             } catch (RuntimeException e) {
@@ -71,19 +71,19 @@ final class Life {
     private NodeEnvironment environment() {
         WorldSettings settings = world.settings();
         return new NodeEnvironment(
-                machine.port.id,
+                machine.port().id(),
                 clock,
                 (to, message) -> {
                     if (!over) {
-                        world.network().send(machine.port, to, message);
+                        world.network().send(machine.port(), to, message);
                     }
                 },
-                machine.disk,
+                machine.disk(),
                 List.copyOf(shards),
                 control,
                 log,
                 task -> calendar.after(
-                        taskNanos(settings.backgroundTaskMicros(), machine.diskSlowness), () -> run(task)),
+                        taskNanos(settings.backgroundTaskMicros(), machine.diskSlowness()), () -> run(task)),
                 world.stream(random),
                 (reason, cause) -> {
                     throw new NodeStopped(reason, cause);
@@ -139,6 +139,6 @@ final class Life {
         over = true;
         process = null;
         calendar.end();
-        machine.port.close();
+        machine.port().close();
     }
 }

@@ -4,33 +4,121 @@ import io.murmur.kernel.ring.Ring;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Machine of a node: what outlives its crashes: its disk, its clock's skew, how slow it is; and the life it has now, if any. */
+/** The state of a simulated host that outlives a crash (disk, clock skew, speed), and the process that runs on it. */
 final class Machine {
 
-    final Port port;
-    final SimulatedDisk disk;
-    final RandomGenerator random;
-    long skewMillis;
-    int slowness = 1;
-    int diskSlowness = 1;
-    long downSinceNanos;
-
-    /** Whether it has ever been started: a spare machine has not. */
-    boolean isInstalled;
-
-    /** Gone for good, and its disk with it. */
-    boolean isLost;
-
-    /** The ring it had when its rings were compared with others' last. */
-    @Nullable
-    Ring lastRing;
-
-    @Nullable
-    Life life;
+    private final Port port;
+    private final SimulatedDisk disk;
+    private final RandomGenerator random;
+    private long skewMillis;
+    private int slowness = 1;
+    private int diskSlowness = 1;
+    private long downSinceNanos;
+    private boolean isInstalled;
+    private boolean isLost;
+    private @Nullable Ring lastRing;
+    private @Nullable Life life;
 
     Machine(Port port, SimulatedDisk disk, RandomGenerator random) {
         this.port = port;
         this.disk = disk;
         this.random = random;
+    }
+
+    Port port() {
+        return port;
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    RandomGenerator random() {
+        return random;
+    }
+
+    /** Returns the running process, or null while the machine is down. */
+    @Nullable
+    Life life() {
+        return life;
+    }
+
+    /** Makes a spare machine part of the cluster. */
+    void install() {
+        isInstalled = true;
+    }
+
+    /** Returns whether the machine is part of the cluster: neither a spare nor lost. */
+    boolean isInService() {
+        return isInstalled && !isLost;
+    }
+
+    /** Removes the machine and its disk permanently. */
+    void lose() {
+        isLost = true;
+    }
+
+    boolean isLost() {
+        return isLost;
+    }
+
+    void begin(Life process) {
+        install();
+        life = process;
+    }
+
+    /** Ends the running process, if there is one. */
+    void end(long nowNanos) {
+        if (life != null) {
+            life.end();
+            life = null;
+        }
+        downSinceNanos = nowNanos;
+    }
+
+    /** Returns whether the machine has been down since {@code nanos} or longer. */
+    boolean isDownSince(long nanos) {
+        return life == null && downSinceNanos <= nanos;
+    }
+
+    /** Records the ring that the process uses, and returns whether it is another object than at the previous call. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean observe(Ring ring) {
+        boolean isNew = ring != lastRing;
+        lastRing = ring;
+        return isNew;
+    }
+
+    long skewMillis() {
+        return skewMillis;
+    }
+
+    void skew(long millis) {
+        skewMillis = millis;
+    }
+
+    /** Returns the factor by which event-loop tasks take longer than normal. */
+    int slowness() {
+        return slowness;
+    }
+
+    void slowDown(int factor) {
+        slowness = factor;
+    }
+
+    /** Returns the factor by which disk tasks take longer than normal. */
+    int diskSlowness() {
+        return diskSlowness;
+    }
+
+    void slowDisk(int factor) {
+        diskSlowness = factor;
+    }
+
+    /** Ends all faults of speed and disk. The clock keeps its skew. */
+    void heal() {
+        slowness = 1;
+        diskSlowness = 1;
+        disk.heal();
     }
 }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** Port by which a node or a client is plugged into the network. Open while there is a process behind it. */
 final class Port {
 
-    final NodeId id;
-    final String name;
-    final boolean isNode;
-    final int number;
+    private final NodeId id;
+    private final String name;
+    private final boolean isNode;
+    private final int number;
     private @Nullable Plug plug;
 
     Port(NodeId id, String name, boolean isNode, int number) {
@@ -21,6 +21,22 @@ final class Port {
         this.name = name;
         this.isNode = isNode;
         this.number = number;
+    }
+
+    NodeId id() {
+        return id;
+    }
+
+    String name() {
+        return name;
+    }
+
+    boolean isNode() {
+        return isNode;
+    }
+
+    int number() {
+        return number;
     }
 
     void open(Clock clock, BiConsumer<NodeId, Message> receiver) {

@@ -126,12 +126,12 @@ final class SimulatedNetwork {
             lost(from, to, message, "nobody there");
         } else if (target.equals(from)) {
             travel(from, target, frame, message, 0, "to itself, ");
-        } else if (cutSinceNanos(from.id, to) != null) {
+        } else if (cutSinceNanos(from.id(), to) != null) {
             lost(from, to, message, "cut off");
         } else if (message instanceof RingMessage && deafToRings.contains(to)) {
             lost(from, to, message, "not heard");
         } else {
-            boolean betweenNodes = from.isNode && target.isNode;
+            boolean betweenNodes = from.isNode() && target.isNode();
             if (random.nextDouble() < conditions.loss() * (betweenNodes ? 1 : CLIENT_SHARE_OF_LOSS)) {
                 lost(from, to, message, "lost");
                 return;
@@ -147,7 +147,7 @@ final class SimulatedNetwork {
     private void lost(Port from, NodeId to, Message message, String how) {
         counts.add("messages lost");
         transcript.write(
-                agenda.nowNanos(), from.name + " -> " + names.of(to), () -> names.of(message) + "  (" + how + ")");
+                agenda.nowNanos(), from.name() + " -> " + names.of(to), () -> names.of(message) + "  (" + how + ")");
     }
 
     private long delayNanos() {
@@ -160,7 +160,7 @@ final class SimulatedNetwork {
     private void travel(Port from, Port to, byte[] frame, Message message, long delayNanos, String remark) {
         transcript.write(
                 agenda.nowNanos(),
-                from.name + " -> " + to.name,
+                from.name() + " -> " + to.name(),
                 () -> names.of(message) + String.format(Locale.ROOT, "  (%s%.3f ms)", remark, delayNanos / 1e6));
         agenda.after(delayNanos, () -> arrive(from, to, frame));
     }
@@ -169,12 +169,12 @@ final class SimulatedNetwork {
         Port.Plug receiver = to.plug();
         if (receiver == null) {
             counts.add("messages lost");
-            transcript.write(agenda.nowNanos(), to.name, () -> "is down: a message of " + from.name + " vanishes");
+            transcript.write(agenda.nowNanos(), to.name(), () -> "is down: a message of " + from.name() + " vanishes");
             return;
         }
-        digest.add(((long) from.number << 32) | to.number);
+        digest.add(((long) from.number() << 32) | to.number());
         digest.add(checksum(frame));
-        receiver.receiver().accept(from.id, receiver.codec().read(frame));
+        receiver.receiver().accept(from.id(), receiver.codec().read(frame));
     }
 
     /** The frame's own CRC32C, behind its length. */

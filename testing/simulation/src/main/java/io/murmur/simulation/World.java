@@ -64,7 +64,7 @@ public final class World {
     /** Adds a machine, not yet started, that {@link #startAll} starts. */
     public void addNode(NodeId id, String name) {
         addSpare(id, name);
-        machine(id).isInstalled = true;
+        machine(id).install();
     }
 
     /** Adds a machine that is not there until it is started. */
@@ -105,7 +105,8 @@ public final class World {
     public @Nullable Ring newestRing() {
         Ring newest = ring;
         for (Machine machine : machines.values()) {
-            Ring known = machine.life == null ? null : machine.life.ring();
+            Life life = machine.life();
+            Ring known = life == null ? null : life.ring();
             if (known != null) {
                 compare(machine, known);
                 if (newest == null || known.epoch() > newest.epoch()) {
@@ -123,28 +124,26 @@ public final class World {
     }
 
     /** Of each epoch there is one ring, whoever has it. */
-    @SuppressWarnings("ReferenceEquality") // The same object need not be compared again.
     private void compare(Machine machine, Ring known) {
-        if (machine.lastRing != known) {
-            machine.lastRing = known;
+        if (machine.observe(known)) {
             Ring former = rings.putIfAbsent(known.epoch(), known);
             if (former != null && !former.equals(known)) {
                 violation(new Violation(
                         "there is one ring of each epoch (invariant 7)",
-                        machine.port.name + " has " + known + ", another had " + former));
+                        machine.port().name() + " has " + known + ", another had " + former));
             }
         }
     }
 
     /** The ring a node's process has; null when it has none, or the node is down. */
     public @Nullable Ring ringOf(NodeId id) {
-        Life life = machine(id).life;
+        Life life = machine(id).life();
         return life == null ? null : life.ring();
     }
 
     /** Looks at a node's process on its own thread; without effect when it is down, or is down by then. */
     public void look(NodeId id, Consumer<SimulatedProcess> task) {
-        Life life = machine(id).life;
+        Life life = machine(id).life();
         if (life != null) {
             life.look(task);
         }
@@ -154,7 +153,7 @@ public final class World {
     public List<NodeId> nodes() {
         List<NodeId> nodes = new ArrayList<>();
         machines.forEach((id, machine) -> {
-            if (machine.isInstalled && !machine.isLost) {
+            if (machine.isInService()) {
                 nodes.add(id);
             }
         });
@@ -163,7 +162,7 @@ public final class World {
 
     /** Whether a node has been lost for good. */
     public boolean isLost(NodeId id) {
-        return machine(id).isLost;
+        return machine(id).isLost();
     }
 
     private Machine machine(NodeId id) {
@@ -173,18 +172,17 @@ public final class World {
     // ---- life and death
 
     public boolean isUp(NodeId id) {
-        return machine(id).life != null;
+        return machine(id).life() != null;
     }
 
     /** Starts a node over its disk; without effect on one that is up. */
     public void start(NodeId id) {
         Machine machine = machine(id);
-        if (machine.life == null && !machine.isLost) {
-            machine.isInstalled = true;
-            note(machine.port.name, "starts");
+        if (machine.life() == null && !machine.isLost()) {
+            note(machine.port().name(), "starts");
             counts.add("starts");
             Life life = new Life(this, machine);
-            machine.life = life;
+            machine.begin(life);
             life.start(factory);
         }
     }
@@ -196,35 +194,35 @@ public final class World {
     /** Ends a node for good: its disk is gone, and it is never started again. */
     public void lose(NodeId id) {
         Machine machine = machine(id);
-        note(machine.port.name, "is lost for good");
+        note(machine.port().name(), "is lost for good");
         counts.add("losses");
-        end(machine);
-        machine.isLost = true;
+        machine.end(agenda.nowNanos());
+        machine.lose();
     }
 
     /** Ends a node's process at once, as kill -9 does; without effect on one that is down. It stays down until started. */
     public void kill(NodeId id) {
         Machine machine = machine(id);
-        if (machine.life != null) {
-            note(machine.port.name, "is killed");
+        if (machine.life() != null) {
+            note(machine.port().name(), "is killed");
             counts.add("kills");
-            end(machine);
-            machine.disk.kill();
+            machine.end(agenda.nowNanos());
+            machine.disk().kill();
         }
     }
 
     /** Has a node's process stop in order, as SIGTERM does; without effect on one that is down. It stays down until started. */
     public void stop(NodeId id) {
         Machine machine = machine(id);
-        Life life = machine.life;
+        Life life = machine.life();
         if (life != null) {
-            note(machine.port.name, "is to stop");
+            note(machine.port().name(), "is to stop");
             counts.add("orderly stops");
             life.look(process -> process.stop(() -> {
-                if (life.equals(machine.life)) {
-                    note(machine.port.name, "has stopped");
-                    end(machine);
-                    machine.disk.kill();
+                if (life.equals(machine.life())) {
+                    note(machine.port().name(), "has stopped");
+                    machine.end(agenda.nowNanos());
+                    machine.disk().kill();
                 }
             }));
         }
@@ -233,48 +231,40 @@ public final class World {
     /** Cuts a node's power, be its process up or down: what its disk has not synced is kept in part. It stays down until started. */
     public void crash(NodeId id) {
         Machine machine = machine(id);
-        note(machine.port.name, "crashes");
+        note(machine.port().name(), "crashes");
         counts.add("crashes");
-        end(machine);
-        machine.disk.crash();
-    }
-
-    private void end(Machine machine) {
-        if (machine.life != null) {
-            machine.life.end();
-            machine.life = null;
-        }
-        machine.downSinceNanos = agenda.nowNanos();
+        machine.end(agenda.nowNanos());
+        machine.disk().crash();
     }
 
     /** The machine dies inside a disk call. */
     void died(Machine machine) {
         counts.add("crashes inside a disk call");
-        crash(machine.port.id);
+        crash(machine.port().id());
         startLater(machine);
     }
 
     /** The process has ended itself, or could not start. */
     void stopped(Machine machine, String reason) {
-        note(machine.port.name, "stops: " + reason);
+        note(machine.port().name(), "stops: " + reason);
         counts.add("stops");
-        end(machine);
-        machine.disk.kill();
+        machine.end(agenda.nowNanos());
+        machine.disk().kill();
         startLater(machine);
     }
 
     private void startLater(Machine machine) {
-        long delayNanos = machine.random.nextLong(1, settings.restart().toNanos());
-        agenda.after(delayNanos, () -> start(machine.port.id));
+        long delayNanos = machine.random().nextLong(1, settings.restart().toNanos());
+        agenda.after(delayNanos, () -> start(machine.port().id()));
     }
 
     /** A process has thrown what it must not. It is ended, since its state is anyone's guess. */
     void threw(Machine machine, Throwable thrown) {
         StringWriter trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace));
-        violation(new Violation("nothing is thrown", machine.port.name + " threw " + trace));
-        end(machine);
-        machine.disk.kill();
+        violation(new Violation("nothing is thrown", machine.port().name() + " threw " + trace));
+        machine.end(agenda.nowNanos());
+        machine.disk().kill();
     }
 
     /** Whether one node believes another to be alive: it lags behind both ways of being unreachable. */
@@ -284,11 +274,11 @@ public final class World {
             return false;
         }
         long longAgo = agenda.nowNanos() - settings.suspicion().toNanos();
-        if (observed.life == null && observed.downSinceNanos <= longAgo) {
+        if (observed.isDownSince(longAgo)) {
             return false;
         }
-        Long there = network.cutSinceNanos(observer.port.id, other);
-        Long back = network.cutSinceNanos(other, observer.port.id);
+        Long there = network.cutSinceNanos(observer.port().id(), other);
+        Long back = network.cutSinceNanos(other, observer.port().id());
         return (there == null || there > longAgo) && (back == null || back > longAgo);
     }
 
@@ -320,10 +310,10 @@ public final class World {
 
     /** From now on no message about rings reaches a node; the result mends it. It goes by an old ring while it speaks with everybody. */
     public Runnable deafen(NodeId node) {
-        note(machine(node).port.name, "hears of no ring");
+        note(machine(node).port().name(), "hears of no ring");
         network.deafen(node, true);
         return () -> {
-            note(machine(node).port.name, "hears of rings again");
+            note(machine(node).port().name(), "hears of rings again");
             network.deafen(node, false);
         };
     }
@@ -335,35 +325,36 @@ public final class World {
 
     /** Sets a node's wall clock this far from the true time; it jumps there. */
     public void skew(NodeId id, long millis) {
-        note(machine(id).port.name, "clock is now " + millis + " ms off");
-        machine(id).skewMillis = millis;
+        note(machine(id).port().name(), "clock is now " + millis + " ms off");
+        machine(id).skew(millis);
     }
 
     /** Makes a node's tasks take so many times as long; 1 is normal. */
     public void slowDown(NodeId id, int factor) {
-        note(machine(id).port.name, "shard is " + factor + " times as slow");
-        machine(id).slowness = factor;
+        note(machine(id).port().name(), "shard is " + factor + " times as slow");
+        machine(id).slowDown(factor);
     }
 
     /** Makes a node's log and background tasks take so many times as long; 1 is normal. */
     public void slowDisk(NodeId id, int factor) {
-        note(machine(id).port.name, "disk is " + factor + " times as slow");
-        machine(id).diskSlowness = factor;
+        note(machine(id).port().name(), "disk is " + factor + " times as slow");
+        machine(id).slowDisk(factor);
     }
 
     /** Freezes a node, as SIGSTOP does. */
     public void stall(NodeId id, Duration duration) {
         Machine machine = machine(id);
-        if (machine.life != null) {
+        Life life = machine.life();
+        if (life != null) {
             counts.add("stalls");
-            note(machine.port.name, "stalls for " + duration.toMillis() + " ms");
-            machine.life.stall(duration.toNanos());
+            note(machine.port().name(), "stalls for " + duration.toMillis() + " ms");
+            life.stall(duration.toNanos());
         }
     }
 
     /** A node's disk, to be filled, armed and damaged. */
     public SimulatedDisk disk(NodeId id) {
-        return machine(id).disk;
+        return machine(id).disk();
     }
 
     /** Ends all faults of network, speed and disk, and starts every node that is down. Clocks stay as they are. */
@@ -371,11 +362,7 @@ public final class World {
         note("world", "heals");
         network.mendAll();
         network.conditions(settings.network());
-        for (Machine machine : machines.values()) {
-            machine.slowness = 1;
-            machine.diskSlowness = 1;
-            machine.disk.heal();
-        }
+        machines.values().forEach(Machine::heal);
         startAll();
     }
 
