@@ -126,13 +126,16 @@
     <!-- Error Prone's own errors, its warnings (by -Werror), and NullAway. Off: what is a matter of taste. -->
     <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:AnnotateFormatMethod:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.checks>
 
-    <!-- What the tests of a normal build leave out; the profiles "slow", "browser", "docker", "redis" and "peers" turn it round. -->
-    <test.groups/>
-    <test.excludedGroups>slow | browser | docker | redis | peers</test.excludedGroups>
+    <!-- The modules that applications compile against set this to false. -->
+    <doclint.skip>true</doclint.skip>
+
+    <!-- A JUnit tag expression. By default only untagged tests run; CONTRIBUTING.md lists the tags. -->
+    <groups>none()</groups>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <test.jvmArgs/>
     <!-- Tests, and the nodes that they start, end before the optimizing JIT has paid off. -Dtest.jit= runs them with it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
-    <!-- Processes that share a module's test classes. The groups below measure or kill, and have the machine for themselves. -->
+    <!-- The number of JVMs that share the test classes of one module. -->
     <test.forks>2</test.forks>
   </properties>
 
@@ -589,45 +592,18 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-path</arg>
               <arg>-Werror</arg>
-              <!-- Otherwise each place that joins texts makes classes when it is first passed, on a shard's thread and at each start. -->
+              <!-- Otherwise each string concatenation generates classes when it first runs, which stalls an event loop. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
-              <!-- The compiler ends before the optimizing JIT has paid off. -->
+              <!-- Used only when Maven runs on a JDK before 21 and has to start javac as a process. See .mvn/jvm.config. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:ReservedCodeCacheSize=256m</arg>
-              <arg>-J-XX:+UseParallelGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-Xms512m</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -637,11 +613,7 @@
           <configuration>
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.jvmArgs}</argLine>
             <enableAssertions>true</enableAssertions>
-            <groups>${test.groups}</groups>
-            <excludedGroups>${test.excludedGroups}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
-            <!-- The longest of all, the simulation, comes early so. -->
-            <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
@@ -651,6 +623,30 @@
                 junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               </configurationParameters>
             </properties>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <quiet>true</quiet>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir-java-format.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
           </configuration>
         </plugin>
       </plugins>
@@ -721,11 +717,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <doclint>none</doclint>
-              <quiet>true</quiet>
-            </configuration>
             <executions>
               <execution>
                 <id>javadoc</id>
@@ -753,63 +744,15 @@
       </build>
     </profile>
     <profile>
-      <!-- Only the tests tagged slow: kill -9 of real processes, big data sets, long fuzzing. -->
-      <id>slow</id>
-      <properties>
-        <test.groups>slow</test.groups>
-        <test.excludedGroups/>
-        <test.forks>1</test.forks>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the tests tagged browser: the picture of the ring in headless Chromium. With -Dbrowser.required=true it is an error that there is
-           none. -->
-      <id>browser</id>
-      <properties>
-        <test.groups>browser</test.groups>
-        <test.excludedGroups/>
-        <test.forks>1</test.forks>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the tests tagged docker: on real networks, with a Docker engine and the image of docker/image; skipped without an engine. -->
-      <id>docker</id>
-      <properties>
-        <test.groups>docker</test.groups>
-        <test.excludedGroups/>
-        <test.forks>1</test.forks>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the tests tagged redis: Redis clients against node processes. They need what .ci/run installs for them. -->
-      <id>redis</id>
-      <properties>
-        <test.groups>redis</test.groups>
-        <test.excludedGroups/>
-        <test.forks>1</test.forks>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the tests tagged integrations: with processes of Kafka, Debezium and PostgreSQL. On demand, because of all the libraries that these bring. -->
-      <id>integrations</id>
-      <properties>
-        <test.groups>integrations</test.groups>
-        <test.excludedGroups/>
-        <test.forks>1</test.forks>
-      </properties>
+      <!-- Adds the tests that run Kafka, Debezium and PostgreSQL. They are optional because of their large downloads. -->
+      <id>kafka</id>
       <modules>
         <module>testing/kafka</module>
       </modules>
     </profile>
     <profile>
-      <!-- Caches that Murmur is compared with by "./murmur bench peers": only on demand, because they bring a hundred megabytes of libraries. Of the
-           tests only those tagged peers, about those caches; they need them built before, with -DskipTests. -->
+      <!-- Adds the caches that "./murmur bench peers" compares Murmur with. They are optional because of their large downloads. -->
       <id>peers</id>
-      <properties>
-        <test.groups>peers</test.groups>
-        <test.excludedGroups/>
-        <test.forks>1</test.forks>
-      </properties>
       <modules>
         <module>benchmarks/peers/server</module>
         <module>benchmarks/peers/cassandra/server</module>
@@ -820,32 +763,59 @@
       </modules>
     </profile>
     <profile>
-      <!-- The formatter parses with Maven's own JVM, and before 21 it stumbles over record patterns. -->
-      <id>format</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
+      <!-- Error Prone, NullAway, the formatter's check and doclint: mvn -Plint -DskipTests package. Maven itself must run on JDK 21 or newer. -->
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-                <trimTrailingWhitespace/>
-                <endWithNewline/>
-              </java>
-            </configuration>
             <executions>
               <execution>
+                <phase>package</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>doclint</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>javadoc-no-fork</goal>
+                </goals>
+                <configuration>
+                  <skip>${doclint.skip}</skip>
+                </configuration>
               </execution>
             </executions>
           </plugin>

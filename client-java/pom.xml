@@ -15,6 +15,7 @@
   <description>The Java client</description>
 
   <properties>
+    <doclint.skip>false</doclint.skip>
     <!-- What applications run; the nodes and the tests run newer ones. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>

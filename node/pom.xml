@@ -180,7 +180,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the launcher puts on the class path: target/lib, and for tools that live with the tests, target/test.classpath. -->
+        <!-- Fills target/lib, the launcher's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -203,7 +203,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${maven.test.skip}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.gaul</groupId>
@@ -214,17 +214,6 @@
                   <destFileName>s3proxy.jar</destFileName>
                 </artifactItem>
               </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>test</includeScope>
-              <outputFile>${project.build.directory}/test.classpath</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -16,6 +16,7 @@
   <description>JCache (JSR-107)</description>
 
   <properties>
+    <doclint.skip>false</doclint.skip>
     <!-- What applications run; the nodes and the tests run newer ones. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>

@@ -16,6 +16,7 @@
   <description>Source and sink connector for Kafka Connect</description>
 
   <properties>
+    <doclint.skip>false</doclint.skip>
     <!-- What workers run. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>

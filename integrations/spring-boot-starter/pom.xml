@@ -16,6 +16,7 @@
   <description>Spring's cache abstraction, for Spring Boot 4 and 3.5</description>
 
   <properties>
+    <doclint.skip>false</doclint.skip>
     <!-- What applications run; the nodes and the tests run newer ones. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>

@@ -16,6 +16,7 @@
   <description>A node for tests, in their own process or in a container</description>
 
   <properties>
+    <doclint.skip>false</doclint.skip>
     <!-- MurmurContainer runs on Java 17; the node that EmbeddedMurmur starts needs 21. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
