@@ -18,6 +18,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 
 /** The cluster of {@code compose.yaml} by its script, as an operator has it. */
 @Tag("docker")
+@Tag("soak")
 @Testcontainers(disabledWithoutDocker = true)
 class ComposeTest {
 

@@ -162,6 +162,7 @@ class ZonesTest {
 
     @Test
     @Order(4)
+    @Tag("soak")
     void aNodePausedForHalfAMinuteCostsNoAcknowledgedWrite() {
         NodeContainer victim = cluster.node("b2");
         Duration pause = Duration.ofSeconds(30);
@@ -187,6 +188,7 @@ class ZonesTest {
 
     @Test
     @Order(5)
+    @Tag("soak")
     void aRollingRestartFailsNoRequest() {
         try (Load load = load("restart")) {
             load.awaitWrites(200);
@@ -209,6 +211,7 @@ class ZonesTest {
 
     @Test
     @Order(6)
+    @Tag("soak")
     void lossAndDelayBetweenZonesSlowWritesAndLoseNone() {
         double loss = 0.02;
         Duration delay = Duration.ofMillis(25);
@@ -244,6 +247,7 @@ class ZonesTest {
 
     @Test
     @Order(7)
+    @Tag("soak")
     void aFreshNodeJoinsAndFailsNoRequest() {
         try (Load load = load("join")) {
             load.awaitWrites(200);
@@ -262,6 +266,7 @@ class ZonesTest {
 
     @Test
     @Order(8)
+    @Tag("soak")
     void aZoneThatIsLostForGoodIsReplaced() {
         NodeContainer survivor = cluster.node("a1");
         try (Load load = load("replace")) {

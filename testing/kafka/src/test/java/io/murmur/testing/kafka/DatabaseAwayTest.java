@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Timeout;
  * The example of write-behind while its database is away: in each round a node is killed, and twice the application is. For ten minutes at full load: {@code -Drounds=10 -Dseconds=60
  * -Drate=5000}.
  */
-@Tag("integrations")
+@Tag("kafka")
+@Tag("soak")
 class DatabaseAwayTest {
 
     private static final int ROUNDS = Integer.getInteger("rounds", 3);

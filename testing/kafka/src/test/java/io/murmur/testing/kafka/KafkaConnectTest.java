@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive of the connectors in a worker that has none of Murmur's classes, between a broker, a node, and PostgreSQL with Debezium. Two of the connectors are those of the manual. */
-@Tag("integrations")
+@Tag("kafka")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaConnectTest {
 

@@ -84,8 +84,8 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.csc.CacheConfig;
 
 /**
- * Libraries that keep locks, limits, sessions and objects in Redis, while the node that they turn to is killed, comes back and stands still
- * for some seconds.
+ * Tests libraries that keep locks, limits, sessions and objects in Redis. Here only Redisson's lock meets node failures;
+ * {@link LibrariesUnderFaultsTest} repeats every test with them.
  */
 @Tag("redis")
 @Timeout(180)
@@ -117,8 +117,16 @@ class LibrariesTest {
         clients.forEach(Runnable::run);
     }
 
-    private void throughFaults(String key, LostNodes.Look look) throws Exception {
-        LostNodes.through(() -> views.agreedOn(key), look);
+    /** Runs a check on {@code key} as often as {@link #throughFaults} does, but with all nodes healthy. */
+    void repeatCheck(String key, LostNodes.Look check) throws Exception {
+        for (int i = 0; i < LostNodes.CHECKS; i++) {
+            check.now();
+        }
+    }
+
+    /** Runs a check before, between and after the failures of the node that the clients use for {@code key}. */
+    final void throughFaults(String key, LostNodes.Look check) throws Exception {
+        LostNodes.through(() -> views.agreedOn(key), check);
     }
 
     // ---- Redisson
@@ -155,7 +163,7 @@ class LibrariesTest {
         RMap<String, Integer> map = client.getMap("map");
         RMapCache<String, Integer> cache = client.getMapCache("map-cache");
         Map<String, Integer> put = new HashMap<>();
-        throughFaults("map", () -> {
+        repeatCheck("map", () -> {
             String key = "key" + put.size();
             put.put(key, put.size());
             map.put(key, put.get(key));
@@ -172,7 +180,7 @@ class LibrariesTest {
         RRateLimiter limiter = redisson().getRateLimiter("limiter");
         assertThat(limiter.trySetRate(RateType.OVERALL, LIMIT, Duration.ofHours(1)))
                 .isTrue();
-        assertThat(grantedThroughFaults("limiter", () -> isGranted(limiter::tryAcquire)))
+        assertThat(countGranted("limiter", () -> isGranted(limiter::tryAcquire)))
                 .isBetween(LIMIT - SENT_AGAIN, LIMIT);
         assertThat(limiter.tryAcquire()).isFalse();
     }
@@ -181,7 +189,7 @@ class LibrariesTest {
     void aSemaphoreOfRedissonGivesNoMoreThanItsPermits() throws Exception {
         RSemaphore semaphore = redisson().getSemaphore("semaphore");
         assertThat(semaphore.trySetPermits(LIMIT)).isTrue();
-        assertThat(grantedThroughFaults("semaphore", () -> isGranted(semaphore::tryAcquire)))
+        assertThat(countGranted("semaphore", () -> isGranted(semaphore::tryAcquire)))
                 .isBetween(LIMIT - SENT_AGAIN, LIMIT);
         assertThat(semaphore.tryAcquire()).isFalse();
         semaphore.release();
@@ -198,9 +206,9 @@ class LibrariesTest {
     }
 
     /** Asks for a part of the limit at each step, and for more than is left at the last. */
-    private int grantedThroughFaults(String key, Callable<Boolean> ask) throws Exception {
+    private int countGranted(String key, Callable<Boolean> ask) throws Exception {
         List<Boolean> answers = new ArrayList<>();
-        throughFaults(key, () -> {
+        repeatCheck(key, () -> {
             for (int i = 0; i < LIMIT / 4; i++) {
                 answers.add(ask.call());
             }
@@ -229,7 +237,7 @@ class LibrariesTest {
         Lock mine = registry().obtain("job");
         Lock others = registry().obtain("job");
         mine.lock();
-        throughFaults("locks:job", () -> assertThat(others.tryLock()).isFalse());
+        repeatCheck("locks:job", () -> assertThat(others.tryLock()).isFalse());
         CompletableFuture<Void> waiting = CompletableFuture.runAsync(others::lock);
         mine.unlock();
         waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -251,7 +259,7 @@ class LibrariesTest {
         S session = writer.createSession();
         String id = session.getId();
         List<String> visits = new ArrayList<>();
-        throughFaults("spring:session:sessions:" + id, () -> {
+        repeatCheck("spring:session:sessions:" + id, () -> {
             visits.add("page" + visits.size());
             session.setAttribute("visits", new ArrayList<>(visits));
             writer.save(session);
@@ -295,7 +303,7 @@ class LibrariesTest {
         channels.start();
         clients.add(0, channels::stop);
         int[] saved = {0};
-        throughFaults("spring:session:index:" + FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, () -> {
+        repeatCheck("spring:session:index:" + FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, () -> {
             save(sessions, "ada", Duration.ofMinutes(30));
             assertThat(sessions.findByPrincipalName("ada")).hasSize(++saved[0]);
         });
@@ -322,7 +330,7 @@ class LibrariesTest {
         RedisLockProvider mine = new RedisLockProvider(spring());
         RedisLockProvider others = new RedisLockProvider(spring());
         SimpleLock lock = mine.lock(job()).orElseThrow();
-        throughFaults(
+        repeatCheck(
                 "job-lock:default:report", () -> assertThat(others.lock(job())).isEmpty());
         lock.unlock();
         assertThat(others.lock(job())).isPresent();
@@ -349,7 +357,7 @@ class LibrariesTest {
                         new RedisKeyValueTemplate(new RedisKeyValueAdapter(template, mapping), mapping))
                 .getRepository(People.class);
         List<Person> saved = new ArrayList<>();
-        throughFaults("people:town:Ulm", () -> {
+        repeatCheck("people:town:Ulm", () -> {
             saved.add(new Person("person" + saved.size(), "Ulm"));
             people.save(saved.getLast());
             assertThat(people.findByTown("Ulm")).hasSameElementsAs(saved);
@@ -369,7 +377,7 @@ class LibrariesTest {
         List<String> keys = List.of("request_rate_limiter.{me}.tokens", "request_rate_limiter.{me}.timestamp");
         String now = Long.toString(Instant.now().getEpochSecond());
         List<RedisSystemException> failures = new ArrayList<>();
-        int granted = grantedThroughFaults(keys.get(0), () -> {
+        int granted = countGranted(keys.get(0), () -> {
             try {
                 return template.execute(script, keys, "1", Integer.toString(LIMIT), now, "1")
                         .get(0)
@@ -393,7 +401,7 @@ class LibrariesTest {
                 .cacheConfig(CacheConfig.builder().maxSize(100).build()));
         redis.clients.jedis.RedisClusterClient writing = jedis(builder -> {});
         List<String> written = new ArrayList<>();
-        throughFaults("kept", () -> {
+        repeatCheck("kept", () -> {
             for (int i = 0; i < 10; i++) {
                 String value = "value" + written.size();
                 written.add(value);
@@ -454,7 +462,7 @@ class LibrariesTest {
                 .build()
                 .builder()
                 .build("bucket-lettuce".getBytes(StandardCharsets.UTF_8), () -> BUCKET);
-        assertThat(grantedThroughFaults("bucket-lettuce", () -> bucket.tryConsume(1)))
+        assertThat(countGranted("bucket-lettuce", () -> bucket.tryConsume(1)))
                 .isEqualTo(LIMIT);
     }
 
@@ -464,7 +472,7 @@ class LibrariesTest {
                 .build()
                 .builder()
                 .build("bucket-jedis".getBytes(StandardCharsets.UTF_8), () -> BUCKET);
-        assertThat(grantedThroughFaults("bucket-jedis", () -> bucket.tryConsume(1)))
+        assertThat(countGranted("bucket-jedis", () -> bucket.tryConsume(1)))
                 .isEqualTo(LIMIT);
     }
 }

@@ -25,6 +25,10 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 final class LostNodes {
 
     static final int NODES = 3;
+
+    /** The number of times that {@link #through} runs its check. */
+    static final int CHECKS = 5;
+
     private static final int BASE_PORT = 7541;
     private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration HANDING_OVER = Duration.ofSeconds(20);

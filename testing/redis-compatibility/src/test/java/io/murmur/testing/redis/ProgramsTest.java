@@ -7,11 +7,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redis clients in other languages: programs that check what {@link ClientContract} does, and are told when a server was killed. */
 @Tag("redis")
 @ExtendWith(SharedServers.class)
+@Timeout(180)
 class ProgramsTest {
 
     private final Servers servers;
@@ -21,14 +22,19 @@ class ProgramsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "node/run, single",
-        "node/run, cluster",
-        "python/conformance.py, single",
-        "python/conformance.py, cluster",
-    })
-    @Timeout(180)
-    void aProgramFindsEveryAcknowledgedWriteThoughAServerWasKilled(String program, String kind) throws Exception {
+    @ValueSource(strings = {"node/run", "python/conformance.py"})
+    void clusterClientLosesNoAcknowledgedWriteWhenANodeIsKilled(String program) throws Exception {
+        runWithKill(program, "cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node/run", "python/conformance.py"})
+    @Tag("soak")
+    void standaloneClientLosesNoAcknowledgedWriteWhenAnotherNodeIsKilled(String program) throws Exception {
+        runWithKill(program, "single");
+    }
+
+    private void runWithKill(String program, String kind) throws Exception {
         int victim = servers.victim();
         List<Endpoint> endpoints =
                 new ArrayList<>(kind.equals("single") ? servers.plainEndpoints() : servers.endpoints());

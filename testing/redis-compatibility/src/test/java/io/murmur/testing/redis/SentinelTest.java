@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -185,9 +186,19 @@ class SentinelTest {
 
     // ---- what becomes of them
 
+    @Test
+    void clientsFailOverFromAKilledNodeAndLoseNothing() throws Exception {
+        assertFailsOver(Fault.KILLED);
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void clientsMoveOnByThemselvesAndLoseNothing(Fault fault) throws Exception {
+    @EnumSource(names = {"STOPPED", "FROZEN"})
+    @Tag("soak")
+    void clientsFailOverFromAStoppedOrFrozenNodeAndLoseNothing(Fault fault) throws Exception {
+        assertFailsOver(fault);
+    }
+
+    private void assertFailsOver(Fault fault) throws Exception {
         startAll(fault);
         awaitMore();
         tell("before");

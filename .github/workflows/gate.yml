@@ -1,0 +1,60 @@
+# Runs the stages of .ci/run as parallel jobs. The nightly run adds the long repetitions.
+name: gate
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-24.04
+    # Debian 12, because the suites are pinned to its Redis and Python packages. The tests create network
+    # namespaces and start a Docker engine, which needs privileges and a volume for the engine's layers.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size 6g
+      volumes:
+        - /var/lib/docker
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, tests, demo, slow, browser, redis-clients, redis-suite, kafka, docker, soak, peers]
+        nightly:
+          - ${{ github.event_name == 'schedule' }}
+        exclude:
+          - { stage: soak, nightly: false }
+          - { stage: peers, nightly: false }
+    steps:
+      - name: Install Git
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends git ca-certificates procps binutils
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: .ci/run ${{ matrix.nightly && '--all' || '' }} ${{ matrix.stage }}
+      - name: Keep the reports and logs of a failed stage
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.stage }}
+          path: |
+            **/target/surefire-reports
+            **/target/**/*.log
