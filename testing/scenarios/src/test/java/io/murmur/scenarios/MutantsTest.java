@@ -1,0 +1,88 @@
+package io.murmur.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.simulation.Seeds;
+import io.murmur.simulation.Transcript;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Verifies that the simulator kills every mutant in {@link PlantedBug}.
+ *
+ * <p>The test replays the seed stored for the mutant in {@code killing-seeds.properties}. A change to the protocol can
+ * alter what a seed does. If the stored seed no longer kills its mutant, the test searches for another one and prints
+ * the line to store.
+ */
+class MutantsTest {
+
+    private static final String FILE = "killing-seeds.properties";
+    private static final int MAX_SEED = 200;
+    private static final Properties STORED_SEEDS = new Properties();
+
+    @BeforeAll
+    static void loadStoredSeeds() throws IOException {
+        try (InputStream in = Objects.requireNonNull(MutantsTest.class.getResourceAsStream("/" + FILE))) {
+            STORED_SEEDS.load(in);
+        }
+    }
+
+    static Set<PlantedBug> mutants() {
+        return EnumSet.complementOf(EnumSet.of(
+                PlantedBug.NONE,
+                // Killed by OldHintTest.
+                PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
+                // Known gap: no seed up to 300 kills it.
+                PlantedBug.BALLOT_NOT_DURABLE));
+    }
+
+    @Test
+    void everyMutantHasAStoredSeed() {
+        assertThat(STORED_SEEDS.stringPropertyNames())
+                .as("mutants in %s (store seed 1 for a new mutant; this test class prints a better one)", FILE)
+                .containsExactlyInAnyOrderElementsOf(
+                        mutants().stream().map(PlantedBug::name).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void mutantIsKilled(PlantedBug mutant) {
+        if (fails(mutant.applied(), storedSeed(mutant))) {
+            return;
+        }
+        OptionalLong found = LongStream.rangeClosed(1, MAX_SEED)
+                .filter(seed -> fails(mutant.applied(), seed))
+                .findFirst();
+
+        assertThat(found).as("a seed up to %d that kills %s", MAX_SEED, mutant).isPresent();
+        System.out.printf("Update %s: %s=%d%n", FILE, mutant, found.getAsLong());
+    }
+
+    /** A seed that fails without the mutant would prove nothing about the mutant. */
+    @ParameterizedTest
+    @MethodSource("mutants")
+    @Tag("soak")
+    void storedSeedPassesWithoutTheMutant(PlantedBug mutant) {
+        assertThat(mutant.baseline().run(storedSeed(mutant), Transcript.NONE).violations())
+                .isEmpty();
+    }
+
+    private static long storedSeed(PlantedBug mutant) {
+        return Long.parseLong(STORED_SEEDS.getProperty(mutant.name(), "1"));
+    }
+
+    private static boolean fails(Seeds.Scenario scenario, long seed) {
+        return !scenario.run(seed, Transcript.NONE).violations().isEmpty();
+    }
+}
