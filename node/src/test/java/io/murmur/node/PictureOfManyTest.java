@@ -3,13 +3,14 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.gossip.LivenessState;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpAccess;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardFeed;
 import io.murmur.node.http.dashboard.DashboardFiles;
+import io.murmur.node.net.Server;
 import io.murmur.transport.Transport;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

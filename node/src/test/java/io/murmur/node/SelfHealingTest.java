@@ -12,8 +12,8 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.node.cli.Main;
 import io.murmur.node.http.HttpServer;
 import java.io.IOException;
@@ -126,7 +126,7 @@ class SelfHealingTest {
                     .isGreaterThanOrEqualTo(KEYS);
             Await.until("all owners agree about each key", () -> allKeysAgree(a));
             assertThat(get(a, "/metrics").body()).containsPattern("murmur_hints_delivered_total [1-9]");
-            assertThat(get(a, "/metrics").body()).contains("\nmurmur_hints_held 0\n");
+            assertThat(get(a, "/metrics").body()).contains("\nmurmur_hints_held 0.0\n");
         }
     }
 
@@ -290,7 +290,6 @@ class SelfHealingTest {
             assertThat(page.path("ownedHere").asBoolean()).isTrue();
             assertThat(page.path("damagedSlots").asInt(-1)).isZero();
             assertThat(page.path("purgeBoundary").asText()).contains("T");
-            assertThat(page.path("purgeHorizon")).isEqualTo(page.path("purgeBoundary"));
             assertThat(error(a, 404, "/partitions/16"))
                     .isEqualTo("there is no partition '16'; they are numbered 0 to 15");
             assertThat(error(a, 404, "/partitions/all")).contains("there is no partition 'all'");

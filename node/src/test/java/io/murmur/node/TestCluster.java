@@ -6,7 +6,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
 import io.murmur.node.cli.TrainingRun;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
@@ -177,7 +177,7 @@ public final class TestCluster implements AutoCloseable {
         return builder.build();
     }
 
-    static BlockingCache<String, String> strings(MurmurClient client) {
+    public static BlockingCache<String, String> strings(MurmurClient client) {
         return client.cache("default", Codec.string(), Codec.string()).blocking();
     }
 

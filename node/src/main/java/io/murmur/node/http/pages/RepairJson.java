@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.antientropy.SyncShard;
 import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Rebuild;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.KeyReplicas;
 import io.murmur.gossip.EndpointView;
@@ -12,14 +14,12 @@ import io.murmur.handoff.DropReason;
 import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.Rebuild;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import io.murmur.storage.ReplicaStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -109,7 +109,6 @@ public final class RepairJson {
         ObjectNode since = page.putObject("sinceStart");
         since.put("kept", sums.of(HintStatistics::kept));
         since.put("delivered", sums.of(HintStatistics::delivered));
-        since.put("handedOver", sums.of(HintStatistics::delivered)); // its former name, for one release
         since.put("redirected", sums.of(HintStatistics::redirected));
         since.put("superseded", sums.of(HintStatistics::superseded));
         since.put("refusals", sums.of(HintStatistics::refusals));
@@ -141,9 +140,7 @@ public final class RepairJson {
             line.put("oldest", moment(oldest.getAsLong()));
             line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
         }
-        boolean isDelivering = parts.stream().anyMatch(HintedNode::isBeingDelivered);
-        line.put("delivering", isDelivering);
-        line.put("handingOver", isDelivering); // its former name, for one release
+        line.put("delivering", parts.stream().anyMatch(HintedNode::isBeingDelivered));
         line.put("bytesPerSecond", sums.of(HintedNode::bytesPerSecond));
     }
 
@@ -295,7 +292,6 @@ public final class RepairJson {
                     ? null
                     : moment(here.leastPurgeBoundaryMillis());
             page.put("purgeBoundary", purgeBoundary);
-            page.put("purgeHorizon", purgeBoundary); // its former name, for one release
             page.put("damagedSlots", here.damagedSlots());
         }
         page.put("owedForHints", here.isOwed());

@@ -1,8 +1,7 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.message.Credentials;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
 import io.murmur.node.redis.Channels;
 import io.murmur.node.redis.ClientSession;
 import io.murmur.node.redis.Command;
@@ -15,9 +14,10 @@ import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.SessionErrors;
 import io.murmur.node.redis.Statistics;
-import io.murmur.node.security.Authenticator;
-import io.murmur.node.security.Security;
-import io.murmur.node.security.User;
+import io.murmur.protocol.Credentials;
+import io.murmur.security.Authenticator;
+import io.murmur.security.Security;
+import io.murmur.security.User;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

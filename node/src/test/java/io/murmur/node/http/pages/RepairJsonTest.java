@@ -3,21 +3,21 @@ package io.murmur.node.http.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.engine.KeyReplicas;
 import io.murmur.engine.KeyReplicas.Answer;
 import io.murmur.engine.KeyReplicas.Copy;
 import io.murmur.handoff.DropReason;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.PurgeBoundaries;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.RingPlanner;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.http.pages.RepairJson.HintsOfShard;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -152,7 +152,6 @@ class RepairJsonTest {
         assertThat(target.path("hints").asInt()).isEqualTo(7);
         assertThat(target.path("oldestAgeSeconds").asDouble()).isEqualTo(9);
         assertThat(target.path("delivering").asBoolean()).isTrue();
-        assertThat(target.path("handingOver").asBoolean()).isTrue();
         assertThat(target.path("bytesPerSecond").asInt()).isEqualTo(100);
     }
 }

@@ -1,0 +1,273 @@
+package io.murmur.benchmarks.memory;
+
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.benchmarks.common.MurmurTarget;
+import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Results;
+import io.murmur.benchmarks.driver.ClosedLoop;
+import io.murmur.benchmarks.driver.LoadStatistics;
+import io.murmur.benchmarks.driver.Target;
+import io.murmur.benchmarks.driver.Workload;
+import io.murmur.benchmarks.driver.Workload.Operation;
+import io.murmur.client.BlockingCache;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+
+/** Measures the resident memory of one node and of one Redis that hold the same records. */
+@Command(
+        name = "memory",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Measure resident memory per record, compared with Redis or Valkey.",
+            "Fills a cluster in which every node holds every record in its row cache, and measures one idle node after"
+                    + " a full garbage collection. Then does the same with one Redis that keeps nothing on disk.",
+            "Needs redis-server or valkey-server, and redis-cli on the path. Exits with 1 if some records were not in"
+                    + " memory."
+        })
+public final class MemoryCommand implements Callable<Integer> {
+
+    private static final int IN_FLIGHT = 512;
+    private static final int PIPELINE = 1000;
+    private static final int PEER_OFFSET = 500;
+    private static final int PROBES = 2000;
+
+    /** What the store counts for a cached cell beyond its bytes, and a little more: the cells of a shard are not exactly its share. */
+    private static final int ROW_CACHE_BYTES_BESIDE = 80;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--peer",
+            paramLabel = "redis|valkey",
+            defaultValue = "redis",
+            description = "what is measured beside it (default: ${DEFAULT-VALUE})")
+    private String peer = "redis";
+
+    @Option(names = "--keys", defaultValue = "1000000", description = "records (default: ${DEFAULT-VALUE})")
+    private int keys;
+
+    @Option(names = "--key-bytes", defaultValue = "24", description = "of each key (default: ${DEFAULT-VALUE})")
+    private int keyBytes;
+
+    @Option(names = "--value-bytes", defaultValue = "100", description = "of each value (default: ${DEFAULT-VALUE})")
+    private int valueBytes;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "SECONDS",
+            defaultValue = "15",
+            description = "after the last write, before memory is measured (default: ${DEFAULT-VALUE})")
+    private int settleSeconds;
+
+    @Mixin
+    private ResultOptions results = new ResultOptions();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    /** A process with nothing in it, and with all records. */
+    private record Measured(String who, ProcessMemory empty, ProcessMemory full) {
+
+        double perRecord(int records) {
+            return full.residentBytes() / (double) records;
+        }
+
+        double addedPerRecord(int records) {
+            return (full.residentBytes() - empty.residentBytes()) / (double) records;
+        }
+
+        void addTo(Map<String, Object> facts, String prefix, int records) {
+            facts.put(prefix + ".emptyBytes", empty.residentBytes());
+            facts.put(prefix + ".residentBytes", full.residentBytes());
+            facts.put(prefix + ".anonymousBytes", full.anonymousBytes());
+            facts.put(prefix + ".bytesPerRecord", perRecord(records));
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!peer.equals("redis") && !peer.equals("valkey")) {
+            throw new IOException("--peer is redis or valkey, not '" + peer + "'");
+        }
+        cluster.addDefaults(
+                "storage.row-cache-bytes=" + (long) keys * (ROW_CACHE_BYTES_BESIDE + keyBytes + valueBytes) + "B",
+                // Filling is not what is measured, and a machine that is busy with it may take its time.
+                "timeouts.write=30s");
+        Workload workload = new Workload(keys, keyBytes, valueBytes, 0, Workload.Distribution.UNIFORM, 1);
+        Results report = new Results(
+                spec.commandLine().getOut(),
+                "Memory of a record",
+                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                RedisProcesses.output(List.of(peer + "-server", "--version")).strip());
+        report.line("");
+        report.line(String.format(
+                Locale.ROOT,
+                "%,d records of %d + %d bytes; %s; node JVMs with %s.",
+                keys,
+                keyBytes,
+                valueBytes,
+                cluster.words(),
+                jvmFlags()));
+        int peerPort;
+        Measured node;
+        long missing;
+        try (LocalCluster nodes = cluster.start()) {
+            ProcessHandle process = nodes.process(0).toHandle();
+            peerPort = nodes.port(0) + PEER_OFFSET;
+            collectGarbage(process);
+            ProcessMemory empty = ProcessMemory.of(process);
+            fill(nodes, workload);
+            TimeUnit.SECONDS.sleep(settleSeconds);
+            collectGarbage(process);
+            node = new Measured("Murmur, one node", empty, ProcessMemory.of(process));
+            missing = notInMemory(nodes, workload);
+        }
+        Measured redis = measureRedis(workload, peerPort);
+        report(report, node, redis);
+        report.write(results.folder(), "memory");
+        if (missing > 0) {
+            report.line(missing + " of " + PROBES
+                    + " reads were not answered by the row cache: raise storage.row-cache-bytes by --set.");
+            return 1;
+        }
+        return 0;
+    }
+
+    /** Collects twice, because memory held by a cleaner is freed only by the second collection. */
+    private static void collectGarbage(ProcessHandle node) throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        for (int run = 0; run < 2; run++) {
+            String output = RedisProcesses.output(List.of(jcmd, String.valueOf(node.pid()), "GC.run"));
+            if (!output.contains("Command executed successfully")) {
+                throw new IOException("jcmd could not run a garbage collection in the node: " + output.strip());
+            }
+        }
+    }
+
+    /** Reads keys from the first to the last at all owners, and returns how many of them the first node had not in its row cache. */
+    private long notInMemory(LocalCluster nodes, Workload workload) throws IOException, InterruptedException {
+        long before = rowCacheHits(nodes);
+        try (MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
+            BlockingCache<byte[], byte[]> cache =
+                    client.cache("default", Codec.bytes(), Codec.bytes()).blocking();
+            for (long probe = 0; probe < PROBES; probe++) {
+                cache.get(workload.key((int) (probe * keys / PROBES)), CallOptions.at(ConsistencyLevel.ALL));
+            }
+        }
+        return PROBES - (rowCacheHits(nodes) - before);
+    }
+
+    private static long rowCacheHits(LocalCluster nodes) throws IOException, InterruptedException {
+        return String.valueOf(nodes.text(0, "/metrics"))
+                .lines()
+                .filter(line -> line.startsWith("murmur_row_cache_hits_total"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .findAny()
+                .orElseThrow(() -> new IOException("the node does not tell its metrics"));
+    }
+
+    /** Those that the nodes have from this process. */
+    private static String jvmFlags() {
+        return String.join(
+                " ",
+                ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                        .filter(flag -> flag.startsWith("-X"))
+                        .toList());
+    }
+
+    private static void fill(LocalCluster nodes, Workload workload) throws IOException {
+        CallOptions all = CallOptions.at(ConsistencyLevel.ALL).withTimeout(Duration.ofSeconds(30));
+        try (Target cluster = new MurmurTarget(ClusterOptions.connect(ClusterOptions.addresses(nodes)), all, all)) {
+            LoadStatistics filled = new ClosedLoop(cluster, workload.preload(), IN_FLIGHT)
+                    .start()
+                    .join();
+            if (filled.errorCount() > 0) {
+                throw new IOException("the cluster could not be filled: " + filled.errors());
+            }
+        }
+    }
+
+    private Measured measureRedis(Workload workload, int port) throws IOException, InterruptedException {
+        try (RedisProcesses server = RedisProcesses.one(
+                        peer + "-server", cluster.data().resolve("redis"), port, RedisProcesses.Appending.NO);
+                Jedis redis = new Jedis("127.0.0.1", port)) {
+            ProcessHandle process = server.handles().get(0);
+            ProcessMemory empty = ProcessMemory.of(process);
+            Supplier<@Nullable Operation> all = workload.preload();
+            for (int first = 0; first < keys; first += PIPELINE) {
+                Pipeline pipeline = redis.pipelined();
+                for (int number = first; number < Math.min(keys, first + PIPELINE); number++) {
+                    if (all.get() instanceof Operation.Write write) {
+                        pipeline.set(write.key(), write.value());
+                    }
+                }
+                pipeline.sync();
+            }
+            if (redis.dbSize() != keys) {
+                throw new IOException("Redis holds " + redis.dbSize() + " keys instead of " + keys);
+            }
+            TimeUnit.SECONDS.sleep(settleSeconds);
+            return new Measured(peer, empty, ProcessMemory.of(process));
+        }
+    }
+
+    private void report(Results report, Measured node, Measured redis) {
+        double ratio = node.full.residentBytes() / (double) redis.full.residentBytes();
+        report.header("process", "empty MiB", "full MiB", "of that anonymous", "bytes a record", "of that added");
+        for (Measured each : List.of(node, redis)) {
+            report.row(
+                    each.who,
+                    mebibytes(each.empty.residentBytes()),
+                    mebibytes(each.full.residentBytes()),
+                    mebibytes(each.full.anonymousBytes()),
+                    String.format(Locale.ROOT, "%.0f", each.perRecord(keys)),
+                    String.format(Locale.ROOT, "%.0f", each.addedPerRecord(keys)));
+        }
+        report.line("");
+        report.line(String.format(
+                Locale.ROOT,
+                "**%.2f times its memory, and %.2f times what the records add.**",
+                ratio,
+                node.addedPerRecord(keys) / redis.addedPerRecord(keys)));
+        Map<String, Object> facts = new LinkedHashMap<>();
+        facts.put("benchmark", "memory");
+        facts.put("records", keys);
+        facts.put("keyBytes", keyBytes);
+        facts.put("valueBytes", valueBytes);
+        facts.put("settings", cluster.words());
+        facts.put("jvm", jvmFlags());
+        node.addTo(facts, "node", keys);
+        redis.addTo(facts, peer, keys);
+        facts.put("ratio", ratio);
+        report.fact(facts);
+    }
+
+    private static String mebibytes(long bytes) {
+        return String.format(Locale.ROOT, "%.1f", bytes / (double) (1 << 20));
+    }
+}

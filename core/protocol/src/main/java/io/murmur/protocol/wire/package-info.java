@@ -1,0 +1,27 @@
+/**
+ * The binary encoding of the client protocol, and the primitives that the peer protocol and the file formats reuse.
+ *
+ * <p>A frame is
+ *
+ * <pre>
+ *   length   4 bytes, big-endian: how many bytes follow the checksum, 1 to the receiver's limit
+ *   checksum 4 bytes: CRC32C of what follows
+ *   type     1 byte, see the codec of its family
+ *   id       8 bytes: matches a reply to its request
+ *   epoch    varint, of requests and replies
+ *   budget   varint, of requests: microseconds left until the deadline
+ *   ...      the message's own fields
+ * </pre>
+ *
+ * <ul>
+ *   <li>{@link WireWriter}, {@link WireReader}: numbers, bytes and text.
+ *   <li>{@link MessageCodec}: frames. It delegates to {@code HandshakeCodec} and {@code ClientCodec}.
+ *   <li>{@link CellCodec}, {@link RingCodec}: versions, keys, cells and rings, in messages and in files.
+ *   <li>{@link HeaderCodec}, {@link FieldCodec}, {@link FailureCodec}: fields that several message families share.
+ *   <li>{@link MalformedException}: the only exception that decoding throws.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.protocol.wire;
+
+import org.jspecify.annotations.NullMarked;
