@@ -113,7 +113,7 @@ final class BatchCalls<K, V> {
     private <T> CompletableFuture<Batch<K, T>> submit(
             PendingCall call, List<Item<K>> chunk, Collector<K, T> collector) {
         router.submit(call);
-        return call.reply.handle((reply, failure) -> {
+        return call.reply().handle((reply, failure) -> {
             Batch<K, T> part = new Batch<>(new LinkedHashMap<>(), new LinkedHashMap<>());
             for (int i = 0; i < chunk.size(); i++) {
                 K key = chunk.get(i).key();

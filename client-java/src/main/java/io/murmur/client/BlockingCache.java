@@ -153,7 +153,7 @@ public final class BlockingCache<K, V> {
      */
     public Iterable<K> keys(CallOptions options) {
         return () -> new KeyIterator<>(
-                cache.codec::decodedKey, (slot, after) -> await(() -> cache.keys(slot, after, options)));
+                cache.codec()::decodedKey, (slot, after) -> await(() -> cache.keys(slot, after, options)));
     }
 
     private <T> T await(Supplier<CompletableFuture<T>> call) {

@@ -29,11 +29,11 @@ public final class Cache<K, V> {
 
     private static final int KEYS_AT_ONCE = 1000;
 
-    final String name;
+    private final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
-    final CacheCodec<K, V> codec;
-    final BatchCalls<K, V> batches;
+    private final CacheCodec<K, V> codec;
+    private final BatchCalls<K, V> batches;
     private final Router router;
     private final Clock clock;
     private final Duration callTimeout;
@@ -138,6 +138,11 @@ public final class Cache<K, V> {
     /** As {@link #getAll}, with versions and expiries. */
     CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options) {
         return batches.readAll(wanted, options, true);
+    }
+
+    /** As {@link #readAll}, but the reads do not count as uses of the keys for eviction. */
+    CompletableFuture<Batch<K, Read<V>>> peekAll(Collection<? extends K> wanted, CallOptions options) {
+        return batches.readAll(wanted, options, false);
     }
 
     public CompletableFuture<Optional<V>> get(K key) {
@@ -274,7 +279,71 @@ public final class Cache<K, V> {
      * a set, not all are found equal.
      */
     public CompletableFuture<Change<V>> putIfAbsent(K key, V value, CallOptions options) {
-        return new PutIfAbsentCall<>(this, codec, key, value, options).begin();
+        return new PutIfAbsentCall(key, value, options).begin();
+    }
+
+    /** One {@code putIfAbsent}. A {@link Marker} counts as absent, so the value replaces it by compare-and-set. */
+    private final class PutIfAbsentCall {
+
+        private final K key;
+        private final V value;
+        private final CallOptions options;
+        private final CompletableFuture<Change<V>> answer = new CompletableFuture<>();
+
+        private record Told(Result result, @Nullable CallTrace trace) {}
+
+        PutIfAbsentCall(K key, V value, CallOptions options) {
+            this.key = key;
+            this.value = value;
+            this.options = options;
+        }
+
+        CompletableFuture<Change<V>> begin() {
+            change(
+                            "putIfAbsent",
+                            key,
+                            () -> new AtomicOperation.PutIfAbsent(codec.value(value), options.timeToLiveMillis()),
+                            options,
+                            Told::new)
+                    .whenComplete(this::told);
+            return answer;
+        }
+
+        private void told(@Nullable Told told, @Nullable Throwable failure) {
+            if (told == null) {
+                answer.completeExceptionally(failure);
+                return;
+            }
+            try {
+                byte[] marker = codec.hidden(told.result());
+                if (marker == null) {
+                    answer.complete(codec.change(told.result(), told.trace()));
+                } else {
+                    putOver(marker);
+                }
+            } catch (RuntimeException e) {
+                answer.completeExceptionally(e);
+            }
+        }
+
+        private void putOver(byte[] marker) {
+            change(
+                            "putIfAbsent",
+                            key,
+                            () -> new AtomicOperation.CompareAndSet(marker, codec.value(value), options.timeToLiveMillis()),
+                            options,
+                            codec::change)
+                    .whenComplete((change, failure) -> {
+                        if (change == null) {
+                            answer.completeExceptionally(failure);
+                        } else if (change.applied()) {
+                            answer.complete(change);
+                        } else {
+                            // Something else is there by now, or nothing.
+                            begin();
+                        }
+                    });
+        }
     }
 
     public CompletableFuture<Change<V>> replace(K key, V value) {
@@ -379,7 +448,7 @@ public final class Cache<K, V> {
                 (result, trace) -> CacheCodec.sum(result));
     }
 
-    <T> CompletableFuture<T> change(
+    private <T> CompletableFuture<T> change(
             String operation, K key, Supplier<AtomicOperation> change, CallOptions options, Wanted<T> wanted) {
         return submit(
                 operation,
@@ -399,7 +468,7 @@ public final class Cache<K, V> {
                             true,
                             false,
                             options);
-                    call.isAtomic = true;
+                    call.markAtomic();
                     return call;
                 },
                 wanted);
@@ -430,7 +499,9 @@ public final class Cache<K, V> {
         Duration timeout = options.timeout() == null ? callTimeout : options.timeout();
         long deadline = clock.monotonicNanos() + timeout.toNanos();
         PendingCall call = new PendingCall(key, shape, isWrite, isBatch, deadline);
-        call.isAtomic = isWrite && options.level() != null && options.level().equals(ConsistencyLevel.SERIAL);
+        if (isWrite && options.level() != null && options.level().equals(ConsistencyLevel.SERIAL)) {
+            call.markAtomic();
+        }
         return call;
     }
 
@@ -448,7 +519,7 @@ public final class Cache<K, V> {
             answer.completeExceptionally(e);
             return answer;
         }
-        call.reply.whenComplete((reply, failure) -> {
+        call.reply().whenComplete((reply, failure) -> {
             if (failure == null) {
                 try {
                     ClientReply.One one = CacheCodec.one(reply);
@@ -483,6 +554,14 @@ public final class Cache<K, V> {
     /** Whether its client has been closed. */
     boolean isClosed() {
         return router.isClosed();
+    }
+
+    String name() {
+        return name;
+    }
+
+    CacheCodec<K, V> codec() {
+        return codec;
     }
 
     Clock clock() {

@@ -47,7 +47,7 @@ public record CallOptions(
     /** The level as the wire has it. */
     @Nullable
     Level wireLevel() {
-        return level == null ? null : level.level;
+        return level == null ? null : level.wireLevel();
     }
 
     /** The defaults, at this level. */

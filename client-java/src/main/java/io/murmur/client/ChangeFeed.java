@@ -66,7 +66,7 @@ public final class ChangeFeed<K, V>
     };
 
     /** Held by the subscriber that is told: others wait until it has gone. */
-    final Lock telling = new ReentrantLock();
+    private final Lock telling = new ReentrantLock();
 
     private volatile boolean isClosed;
 
@@ -189,9 +189,9 @@ public final class ChangeFeed<K, V>
     /** As {@link #holds(Key)}; true of a change that has no key. */
     boolean holds(EntryChange<K, V> change) {
         if (change instanceof EntryChange.Put<K, V> put) {
-            return holds(cache.codec.key(put.key()));
+            return holds(cache.codec().key(put.key()));
         }
-        return !(change instanceof EntryChange.Removed<K, V> removed) || holds(cache.codec.key(removed.key()));
+        return !(change instanceof EntryChange.Removed<K, V> removed) || holds(cache.codec().key(removed.key()));
     }
 
     private void saveIfDue(boolean balances) {
@@ -220,7 +220,7 @@ public final class ChangeFeed<K, V>
                 Set<Integer> shares = Set.copyOf(cursor.shares);
                 changes.add(new EntryChange.StartedOver<>(
                         EntryChange.Reason.valueOf(restart.name()),
-                        key -> shares.contains(FollowerGroup.shareOf(cache.codec.key(key)))));
+                        key -> shares.contains(FollowerGroup.shareOf(cache.codec().key(key)))));
             }
         }
         boolean wereAny = !cursor.unread.isEmpty();
@@ -239,7 +239,7 @@ public final class ChangeFeed<K, V>
         List<K> unread = new ArrayList<>();
         for (Key key : wanted) {
             try {
-                K decoded = cache.codec.exactKey(key);
+                K decoded = cache.codec().exactKey(key);
                 keys.put(key, decoded);
                 if (!values.containsKey(key)) {
                     unread.add(decoded);
@@ -255,7 +255,7 @@ public final class ChangeFeed<K, V>
             MurmurException why = read.failed().get(decoded);
             Read<V> found = null;
             try {
-                found = value == null ? read.done().get(decoded) : cache.codec.read(value, null);
+                found = value == null ? read.done().get(decoded) : cache.codec().read(value, null);
             } catch (MurmurException.BadRequest e) {
                 why = e;
             }
@@ -277,7 +277,7 @@ public final class ChangeFeed<K, V>
         if (keys.isEmpty()) {
             return new Batch<>(Map.of(), Map.of());
         }
-        Batch<K, Read<V>> read = FeedCalls.await(cache.batches.readAll(keys, FeedCalls.QUORUM, false));
+        Batch<K, Read<V>> read = FeedCalls.await(cache.peekAll(keys, FeedCalls.QUORUM));
         for (MurmurException failure : read.failed().values()) {
             boolean isForWantOfRoom = failure instanceof MurmurException.Overloaded
                     && !read.done().isEmpty();
@@ -322,7 +322,7 @@ public final class ChangeFeed<K, V>
      */
     @Override
     public void subscribe(Flow.Subscriber<? super EntryChange<K, V>> subscriber) {
-        new FeedSubscription<>(this, subscriber).start();
+        new FeedSubscription<>(this, telling, subscriber).start();
     }
 
     /** Returns an iterator that waits for each change, also while the cluster is away, and ends when the feed is closed or its thread is interrupted. In the place of {@link #next}. */

@@ -32,11 +32,14 @@ public final class ConsistencyLevel {
     /** A majority of all owners, in one order with all atomic operations on the key. */
     public static final ConsistencyLevel SERIAL = new ConsistencyLevel(Level.SERIAL);
 
-    /** The same for the wire. */
-    final Level level;
+    private final Level level;
 
     ConsistencyLevel(Level level) {
         this.level = level;
+    }
+
+    Level wireLevel() {
+        return level;
     }
 
     /** Returns the level of so many owners, 1 to 255, wherever they are. */

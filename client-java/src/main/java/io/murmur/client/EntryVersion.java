@@ -6,10 +6,14 @@ import java.time.Instant;
 /** Version of what a key holds: of two writes to one key, the one with the greater version wins, on all nodes alike. */
 public final class EntryVersion implements Comparable<EntryVersion> {
 
-    final Version version;
+    private final Version version;
 
     EntryVersion(Version version) {
         this.version = version;
+    }
+
+    Version wireVersion() {
+        return version;
     }
 
     /** When it was written, by the clock of the node that was asked to. */

@@ -32,7 +32,7 @@ final class FeedCalls {
         return position.take(ask(
                 !position.isLookingThrough(),
                 (id, epoch, deadline, origin) ->
-                        position.request(id, epoch, deadline, cache.name, ClientRequest.MAX_BATCH, bits)));
+                        position.request(id, epoch, deadline, cache.name(), ClientRequest.MAX_BATCH, bits)));
     }
 
     /** Throws a {@link MurmurException.BadRequest} when the cache may evict values that never expire. */
@@ -40,17 +40,17 @@ final class FeedCalls {
         ask(
                 true,
                 (id, epoch, deadline, origin) ->
-                        new ClientRequest.GetChanges(id, epoch, deadline, cache.name, 0, 0, 1, 0, true));
+                        new ClientRequest.GetChanges(id, epoch, deadline, cache.name(), 0, 0, 1, 0, true));
     }
 
     /** All followers of a cache begin at the same node, which keeps one journal for them. */
     private ClientReply.Result ask(boolean isOfJournal, PendingCall.Shape request) {
         cache.mayBlock();
-        PendingCall call = cache.call(Key.of(cache.name, cache.name), request, false, true, CallOptions.DEFAULT);
-        call.preferred = isOfJournal ? journal : null;
+        PendingCall call = cache.call(Key.of(cache.name(), cache.name()), request, false, true, CallOptions.DEFAULT);
+        call.prefer(isOfJournal ? journal : null);
         return await(cache.submit("changes", () -> call, (result, trace) -> {
             if (isOfJournal) {
-                journal = call.triedLast;
+                journal = call.triedLast();
             }
             return result;
         }));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Flow;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,18 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final ChangeFeed<K, V> feed;
+
+    /** Shared by the subscriptions of one feed, so that only one of them delivers changes at a time. */
+    private final Lock telling;
+
     private final Flow.Subscriber<? super EntryChange<K, V>> subscriber;
     private final Thread thread = new Thread(this::run, "murmur-changes");
     private long wanted;
     private boolean isCancelled;
     private boolean isWrong;
 
-    FeedSubscription(ChangeFeed<K, V> feed, Flow.Subscriber<? super EntryChange<K, V>> subscriber) {
+    FeedSubscription(ChangeFeed<K, V> feed, Lock telling, Flow.Subscriber<? super EntryChange<K, V>> subscriber) {
+        this.telling = telling;
         this.feed = feed;
         this.subscriber = subscriber;
     }
@@ -41,7 +47,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
 
     /** Tells until this is over; then another subscriber may go on with what is left. Returns why it could not, if so. */
     private @Nullable RuntimeException tell() {
-        feed.telling.lock();
+        telling.lock();
         Queue<EntryChange<K, V>> changes = new ArrayDeque<>();
         try {
             while (!isOver()) {
@@ -65,7 +71,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
             if (!changes.isEmpty()) {
                 feed.giveBack();
             }
-            feed.telling.unlock();
+            telling.unlock();
         }
     }
 

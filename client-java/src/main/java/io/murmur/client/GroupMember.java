@@ -32,8 +32,8 @@ final class GroupMember {
 
     GroupMember(Cache<?, ?> cache, String group) {
         this.group = group;
-        this.entry = FollowerEntry.group(cache.name, group);
-        this.groups = FollowerEntry.groups(cache.name);
+        this.entry = FollowerEntry.group(cache.name(), group);
+        this.groups = FollowerEntry.groups(cache.name());
         this.calls = new FeedCalls(cache);
         this.clock = cache.clock();
         this.savedNanos = clock.monotonicNanos() - SAVE_NANOS;

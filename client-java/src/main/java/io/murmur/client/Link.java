@@ -4,7 +4,6 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.netty.channel.EventLoop;
@@ -141,28 +140,22 @@ final class Link implements Connection.Listener {
      * @param patienceNanos after which the answer is late
      */
     boolean send(PendingCall call, long epoch, long nowNanos, long patienceNanos) {
-        call.id = ++lastId;
-        long answerNanos = Math.min((call.deadlineNanos - nowNanos) / ANSWER_SHARE, MAX_ANSWER_NANOS);
-        ClientRequest request = call.request(epoch, call.deadlineNanos - answerNanos);
+        long leftNanos = call.nanosLeft(nowNanos);
+        long answerNanos = Math.min(leftNanos / ANSWER_SHARE, MAX_ANSWER_NANOS);
+        ClientRequest request = call.request(++lastId, epoch, nowNanos + leftNanos - answerNanos);
         if (!connection.send(request)) {
             return false;
         }
-        call.isLong =
-                request instanceof ClientRequest.Put put && put.value().length > MessageCodec.MAX_BODY_IN_ONE_BYTES;
-        call.write = connection.lastWrite();
-        call.sentNanos = nowNanos;
-        call.lateNanos = nowNanos + patienceNanos;
-        call.attempts++;
-        call.triedLast = this;
-        inFlight.put(call.id, call);
+        call.sent(this, request, connection.lastWrite(), nowNanos, patienceNanos);
+        inFlight.put(call.id(), call);
         return true;
     }
 
     /** Waits no longer for a call's answer, but takes it if it comes before that of others. */
     void giveUp(PendingCall call) {
-        inFlight.remove(call.id);
-        if (!call.isOver) {
-            overdue.put(call.id, call);
+        inFlight.remove(call.id());
+        if (!call.isOver()) {
+            overdue.put(call.id(), call);
         }
         hangUpIfDone();
     }
@@ -170,13 +163,13 @@ final class Link implements Connection.Listener {
     /** Forgets the late calls that others have answered. */
     void sweep() {
         if (!overdue.isEmpty()) {
-            overdue.values().removeIf(call -> call.isOver);
+            overdue.values().removeIf(PendingCall::isOver);
         }
     }
 
     /** Whether the node has answered nothing that was sent as late as this call. */
     boolean isSilentSince(PendingCall call) {
-        return answeredId < call.id;
+        return answeredId < call.id();
     }
 
     private void hangUpIfDone() {
@@ -210,7 +203,7 @@ final class Link implements Connection.Listener {
         }
         List<PendingCall> sent = new ArrayList<>();
         List<PendingCall> unsent = new ArrayList<>();
-        inFlight.values().forEach(call -> (connection.mayHaveLeft(call.write) ? sent : unsent).add(call));
+        inFlight.values().forEach(call -> (call.mayHaveLeft(connection) ? sent : unsent).add(call));
         inFlight.clear();
         overdue.clear();
         listener.linkLost(this, sent, unsent, reason);

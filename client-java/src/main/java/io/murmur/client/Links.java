@@ -67,24 +67,24 @@ final class Links {
      * before are on their way to, else each in turn. */
     @Nullable
     Link choose(PendingCall call, @Nullable Ring known, long nowNanos) {
-        if (known == null && call.isWrite) {
+        if (known == null && call.isWrite()) {
             // A write has no version until the first ring has brought the cluster's time.
             return null;
         }
-        Link preferred = call.preferred;
-        if (preferred != null && call.attempts == 0 && preferred.isReady() && !preferred.isRetired()) {
+        Link preferred = call.preferredLink();
+        if (preferred != null && preferred.isReady() && !preferred.isRetired()) {
             return preferred;
         }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
-        Link joined = call.prefersFirstOwner ? null : run(nowNanos);
+        Link joined = call.prefersFirstOwner() ? null : run(nowNanos);
         if (joined == null) {
             turn++;
         }
-        Key key = call.key;
+        Key key = call.key();
         if (known != null && key != null) {
             List<NodeId> owners = known.owners(known.partitionOf(key.slot()));
-            int start = call.prefersFirstOwner ? 0 : turn;
+            int start = call.prefersFirstOwner() ? 0 : turn;
             for (int i = 0; i < owners.size(); i++) {
                 Member owner = known.member(owners.get(Math.floorMod(start + i, owners.size())));
                 Link link = owner == null ? null : byAddress.get(owner.address());
@@ -126,7 +126,7 @@ final class Links {
 
     @SuppressWarnings("ReferenceEquality") // There is one for each node.
     private static int rank(Link link, PendingCall call) {
-        return (link.isSuspect() ? 8 : 0) + (link == call.triedLast ? 4 : 0);
+        return (link.isSuspect() ? 8 : 0) + (link == call.triedLast() ? 4 : 0);
     }
 
     /** Connects to the members of a ring; those of others are to go, but for the seeds. */

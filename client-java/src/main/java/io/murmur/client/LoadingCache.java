@@ -1,7 +1,5 @@
 package io.murmur.client;
 
-import io.murmur.client.LoadingState.Load;
-import io.murmur.client.LoadingState.Outcome;
 import io.murmur.client.NearSource.Found;
 import io.murmur.model.Clock;
 import io.murmur.model.Marker;
@@ -10,12 +8,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +51,8 @@ public final class LoadingCache<K, V> {
     private final Codec<V> values;
     private final @Nullable CacheLoader<? super K, V> loader;
     private final LoadingOptions options;
-    private final LoadingWrites<K, V> writes;
-
-    private final LoadingState<K, V> shared;
+    private final @Nullable CacheWriter<? super K, ? super V> writer;
+    private final SharedState<K, V> shared;
 
     LoadingCache(
             Cache<byte[], byte[]> entries,
@@ -60,7 +61,7 @@ public final class LoadingCache<K, V> {
             Codec<V> values,
             @Nullable CacheLoader<? super K, V> loader,
             LoadingOptions options) {
-        this(entries, entriesByKey, keys, values, loader, options, null, new LoadingState<>());
+        this(entries, entriesByKey, keys, values, loader, options, null, new SharedState<>());
     }
 
     private LoadingCache(
@@ -71,7 +72,7 @@ public final class LoadingCache<K, V> {
             @Nullable CacheLoader<? super K, V> loader,
             LoadingOptions options,
             @Nullable CacheWriter<? super K, ? super V> writer,
-            LoadingState<K, V> shared) {
+            SharedState<K, V> shared) {
         this.entries = entries;
         this.entriesByKey = entriesByKey;
         this.stored = entries.blocking();
@@ -79,7 +80,7 @@ public final class LoadingCache<K, V> {
         this.values = values;
         this.loader = loader;
         this.options = options;
-        this.writes = new LoadingWrites<>(entries, keys, values, options, writer, shared);
+        this.writer = writer;
         this.shared = shared;
     }
 
@@ -111,17 +112,17 @@ public final class LoadingCache<K, V> {
 
         @Override
         public int store(K key, V value) {
-            return writes.store(key, value);
+            return LoadingCache.this.store(key, value);
         }
 
         @Override
         public void delete(K key) {
-            writes.delete(key);
+            LoadingCache.this.delete(key);
         }
 
         @Override
         public void clear() {
-            writes.clear();
+            LoadingCache.this.clear();
         }
     }
 
@@ -453,16 +454,116 @@ public final class LoadingCache<K, V> {
 
     /** Has the value written by the {@linkplain #writeThrough writer}, if there is one, and keeps it then. A {@link MurmurException} says that it may not be kept: the writer has it all the same. */
     public void put(K key, V value) {
-        writes.store(key, value);
+        store(key, value);
     }
 
-    /** Has the key deleted by the {@linkplain #writeThrough writer}, if there is one, and forgets it then. */
+    private interface Writing {
+        void run() throws Exception;
+    }
+
+    /** Returns how many bytes the value has in the cluster. */
+    private int store(K key, V value) {
+        byte[] name = keys.encode(key);
+        byte[] entry = values.encode(value);
+        CacheWriter<? super K, ? super V> to = writer;
+        if (to != null) {
+            write(name, () -> to.write(key, value));
+        }
+        try {
+            ask(name, () -> stored.put(name, entry, options.ofValues()));
+        } catch (MurmurException e) {
+            if (to != null) {
+                forget(name, e);
+            }
+            throw e;
+        } finally {
+            // Who comes from now on is not to get what was loaded before.
+            shared.loads.remove(key);
+        }
+        shared.puts.increment();
+        return entry.length;
+    }
+
+    /** Deletes the key through the {@linkplain #writeThrough writer}, if there is one, and then from the cache. */
     public void delete(K key) {
-        writes.delete(key);
+        byte[] name = keys.encode(key);
+        CacheWriter<? super K, ? super V> to = writer;
+        if (to != null) {
+            write(name, () -> to.delete(key));
+        }
+        try {
+            ask(name, () -> stored.delete(name));
+        } finally {
+            shared.loads.remove(key);
+        }
+        shared.deletions.increment();
     }
 
-    /** Forgets all; asks no writer. As {@link Cache#clear}. */
+    /** Clears the cache as {@link Cache#clear} does, without calling the writer. */
     public void clear() {
-        writes.clear();
+        ask(new byte[0], stored::clear);
+        shared.loads.clear();
+    }
+
+    /** Fails at once while the cluster does not answer. */
+    private void ask(byte[] name, Runnable call) {
+        shared.outage.throwIfOn(clock().monotonicNanos());
+        try {
+            call.run();
+            shared.outage.over();
+        } catch (MurmurException e) {
+            shared.outage.note(e, name, clock().monotonicNanos());
+            throw e;
+        }
+    }
+
+    /** When the writer fails, nobody knows what it has written: the next reader is to load that. */
+    private void write(byte[] name, Writing writing) {
+        try {
+            writing.run();
+        } catch (Exception e) {
+            forget(name, e);
+            throw e instanceof RuntimeException unchecked ? unchecked : new CompletionException(e);
+        }
+    }
+
+    private void forget(byte[] name, Exception because) {
+        try {
+            stored.delete(name);
+        } catch (MurmurException notForgotten) {
+            because.addSuppressed(notForgotten);
+        }
+    }
+
+    /**
+     * What has come of a load.
+     *
+     * @param isCurrent whether callers who came meanwhile may take it: the cluster has confirmed that the key was not written while it was loaded
+     */
+    private record Outcome<V>(Found<V> found, boolean isCurrent) {}
+
+    /** A load that is under way, and the thread that runs it. */
+    private record Load<V>(Thread thread, CompletableFuture<Outcome<V>> outcome) {}
+
+    /** State that a cache shares with its {@linkplain #writeThrough write-through views}. Thread-safe. */
+    private static final class SharedState<K, V> {
+
+        /** Loads that callers of this process wait for. */
+        final ConcurrentMap<K, Load<V>> loads = new ConcurrentHashMap<>();
+
+        /** Keys whose values are loaded anew in the background. */
+        final Set<K> refreshed = ConcurrentHashMap.newKeySet();
+
+        final OutageMemory outage = new OutageMemory();
+        final LongAdder hits = new LongAdder();
+        final LongAdder misses = new LongAdder();
+        final LongAdder loaded = new LongAdder();
+        final LongAdder failed = new LongAdder();
+        final LongAdder puts = new LongAdder();
+        final LongAdder deletions = new LongAdder();
+
+        LoadingStatistics statistics() {
+            return new LoadingStatistics(hits.sum(), misses.sum(), loaded.sum(), failed.sum(), puts.sum(), deletions.sum());
+        }
     }
 }

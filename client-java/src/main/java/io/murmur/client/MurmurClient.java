@@ -131,7 +131,7 @@ public final class MurmurClient implements AutoCloseable {
                 false,
                 clock.monotonicNanos() + callTimeout.toNanos());
         router.submit(call);
-        return call.reply.thenApply(reply -> CacheCodec.caches(reply, call));
+        return call.reply().thenApply(reply -> CacheCodec.caches(reply, call));
     }
 
     /** Asks a node for the settings of a cache; empty when there is none of this name. */
@@ -153,9 +153,14 @@ public final class MurmurClient implements AutoCloseable {
                 true,
                 clock.monotonicNanos() + MANAGE_TIMEOUT.toNanos());
         router.submit(call);
-        return call.reply.thenApply(reply -> CacheCodec.changed(
+        return call.reply().thenApply(reply -> CacheCodec.changed(
                         CacheCodec.succeeded(CacheCodec.one(reply).result(), null, call))
                 .applied());
+    }
+
+    /** For tests that control time. */
+    Router router() {
+        return router;
     }
 
     /** The ring that calls are routed by at the moment. */

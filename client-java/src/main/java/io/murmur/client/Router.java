@@ -114,6 +114,15 @@ final class Router implements Link.Listener {
         return links;
     }
 
+    EventLoop loop() {
+        return loop;
+    }
+
+    /** Returns whether any call is waiting for a backoff to end or for a node to become available. */
+    boolean hasParkedCalls() {
+        return !parked.isEmpty();
+    }
+
     CompletableFuture<Ring> firstRing() {
         return firstRing;
     }
@@ -152,7 +161,7 @@ final class Router implements Link.Listener {
 
     /** Takes a call over. From any thread; calls made together are handed over together. */
     void submit(PendingCall call) {
-        call.isCounted = true;
+        call.markCounted();
         if (pending.incrementAndGet() > maxInFlight) {
             fail(
                     call,
@@ -191,12 +200,13 @@ final class Router implements Link.Listener {
 
     private void route(PendingCall call) {
         long now = clock.monotonicNanos();
-        long left = call.deadlineNanos - now;
+        long left = call.nanosLeft(now);
+        ClientReply failure = call.lastFailure();
         if (closed) {
             failClosed(call);
-        } else if (left <= 0 && call.failure != null) {
-            complete(call, call.failure);
-        } else if (left <= 0 && call.foundNoRoom) {
+        } else if (left <= 0 && failure != null) {
+            complete(call, failure);
+        } else if (left <= 0 && call.foundNoRoom()) {
             fail(
                     call,
                     new MurmurException.Overloaded(
@@ -205,12 +215,12 @@ final class Router implements Link.Listener {
         } else if (left <= 0) {
             fail(call, links.unreachable("no node could be reached in time", call.effect()));
         } else {
-            if (call.isWrite && call.version == null && known.ring() != null) {
-                call.begin(call.isAtomic ? stamps.name(now) : stamps.next(nameFor(call), now), now);
+            if (call.needsVersion() && known.ring() != null) {
+                call.begin(call.isAtomic() ? stamps.name(now) : stamps.next(nameFor(call), now), now);
             }
             Link link = links.choose(call, known.ring(), now);
-            call.foundNoRoom = link != null && !link.send(call, known.epoch(), now, patience(call, left));
-            if (link == null || call.foundNoRoom) {
+            call.noteNoRoom(link != null && !link.send(call, known.epoch(), now, patience(call, left)));
+            if (link == null || call.foundNoRoom()) {
                 park(call, now);
             }
         }
@@ -220,21 +230,21 @@ final class Router implements Link.Listener {
     private long patience(PendingCall call, long leftNanos) {
         long share = leftNanos / ATTEMPT_SHARE;
         long usual =
-                call.prefersFirstOwner ? share : Math.min(share, pace.lateAfterNanos() << Math.min(call.attempts, 8));
-        return Math.min(leftNanos, Math.max(usual, leastPatienceNanos << Math.min(call.attempts, 8)));
+                call.prefersFirstOwner() ? share : Math.min(share, pace.lateAfterNanos() << Math.min(call.attempts(), 8));
+        return Math.min(leftNanos, Math.max(usual, leastPatienceNanos << Math.min(call.attempts(), 8)));
     }
 
     /** In the name of the key's first owner: so nodes know few names, and all clients use the same. */
     private NodeId nameFor(PendingCall call) {
         Ring ring = known.ring();
-        Key key = call.key;
+        Key key = call.key();
         return ring == null || key == null
                 ? NO_NODE
                 : ring.owners(ring.partitionOf(key.slot())).get(0);
     }
 
     private void park(PendingCall call, long notBeforeNanos) {
-        call.notBeforeNanos = notBeforeNanos;
+        call.backOffUntil(notBeforeNanos);
         parked.add(call);
     }
 
@@ -243,7 +253,7 @@ final class Router implements Link.Listener {
         long now = clock.monotonicNanos();
         for (int i = parked.size(); i > 0; i--) {
             PendingCall call = parked.removeFirst();
-            if (closed || call.notBeforeNanos - now <= 0 || call.deadlineNanos - now <= 0) {
+            if (closed || call.isDue(now)) {
                 route(call);
             } else {
                 parked.add(call);
@@ -261,11 +271,11 @@ final class Router implements Link.Listener {
                 firstRing.complete(answer.ring());
             }
         }
-        if (call.isOver) {
+        if (call.isOver()) {
             return;
         }
-        if (call.id % TIMED == 0) {
-            pace.note(clock.monotonicNanos() - call.sentNanos);
+        if (call.id() % TIMED == 0) {
+            pace.note(call.nanosSinceSent(clock.monotonicNanos()));
         }
         if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {
             failed(link, call, reply, failed.failure());
@@ -285,7 +295,7 @@ final class Router implements Link.Listener {
         boolean hasFailed = (reply instanceof ClientReply.One one && one.result() instanceof Failed)
                 || (reply instanceof ClientReply.Many many
                         && many.results().stream().anyMatch(Failed.class::isInstance));
-        if (!hasFailed && !call.isOver && !call.isAtomic) {
+        if (!hasFailed && !call.isOver() && !call.isAtomic()) {
             complete(call, reply);
         }
     }
@@ -304,17 +314,13 @@ final class Router implements Link.Listener {
     }
 
     private void failed(Link link, PendingCall call, ClientReply reply, Failure failure) {
-        call.failure = reply;
-        if (failure.effect() == Effect.UNKNOWN) {
-            call.leftOpen();
-        }
-        long backoffNanos = RetryPause.nanos(call.attempts, failure);
+        call.attemptFailed(reply, failure);
+        long backoffNanos = RetryPause.nanos(call.attempts(), failure);
         if (failure instanceof Failure.StaleRing) {
             fetchRing(link);
         }
-        if (failure instanceof Failure.ClockDrift && !call.mayHaveHappened) {
+        if (failure instanceof Failure.ClockDrift && call.discardUnusedVersion()) {
             stamps.forget();
-            call.version = null;
             fetchRing(link);
         }
         // Who is refused before anything is done costs nothing but the question.
@@ -336,7 +342,7 @@ final class Router implements Link.Listener {
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
         boolean may =
-                !closed && call.deadlineNanos - clock.monotonicNanos() > afterNanos && (isFree || retryBudget.spend());
+                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.spend());
         if (may) {
             retries.incrementAndGet();
         }
@@ -353,7 +359,7 @@ final class Router implements Link.Listener {
         for (PendingCall call : sent) {
             call.leftOpen();
             // At once elsewhere; more slowly when that breaks as well, or it may be the call that breaks them.
-            long backoffNanos = call.attempts <= 2 ? 0 : RetryPause.nanos(call.attempts);
+            long backoffNanos = call.attempts() <= 2 ? 0 : RetryPause.nanos(call.attempts());
             if (mayRetry(call, backoffNanos, true)) {
                 park(call, clock.monotonicNanos() + backoffNanos);
             } else {
@@ -373,7 +379,7 @@ final class Router implements Link.Listener {
     }
 
     /** Finds the calls whose time, or whose attempt's time, is over. */
-    private void sweep() {
+    void sweep() {
         long now = clock.monotonicNanos();
         boolean hasStoodStill = now - sweptNanos > STANDSTILL_NANOS;
         sweptNanos = now;
@@ -384,7 +390,7 @@ final class Router implements Link.Listener {
             List<PendingCall> late = null;
             link.sweep();
             for (PendingCall call : link.inFlight().values()) {
-                if (call.lateNanos - now <= 0 || isUnheard(link, call, now)) {
+                if (call.isLate(now) || isUnheard(link, call, now)) {
                     late = late == null ? new ArrayList<>() : late;
                     late.add(call);
                 }
@@ -405,11 +411,8 @@ final class Router implements Link.Listener {
 
     /** Whether a node has said nothing for so long that it has stopped rather than being slow, however long answers usually take. */
     private boolean isUnheard(Link link, PendingCall call, long now) {
-        return now - call.sentNanos >= Math.max(SILENCE_NANOS, leastPatienceNanos) << Math.min(call.attempts - 1, 8)
-                // A question to this node alone has no key.
-                && call.key != null
-                && !call.prefersFirstOwner
-                && !call.isLong
+        return call.nanosSinceSent(now) >= Math.max(SILENCE_NANOS, leastPatienceNanos) << Math.min(call.attempts() - 1, 8)
+                && call.expectsQuickReply()
                 && link.isSilentSince(call);
     }
 
@@ -417,7 +420,7 @@ final class Router implements Link.Listener {
     private void askAgain(Link link, long now) {
         link.suspect(now + SUSPECT_NANOS);
         PendingCall question = question(now + SUSPECT_NANOS);
-        question.reply.whenComplete((reply, failure) -> {
+        question.reply().whenComplete((reply, failure) -> {
             if (failure == null) {
                 link.trust();
             }
@@ -436,15 +439,16 @@ final class Router implements Link.Listener {
 
     private void late(PendingCall call, Link link, long now) {
         call.leftOpen();
+        ClientReply failure = call.lastFailure();
         // A node that answers others is merely slow, perhaps from all there is to do.
         if (mayRetry(call, 0, link.isSilentSince(call))) {
             link.giveUp(call);
             route(call);
-        } else if (call.deadlineNanos - now > 0) {
-            call.lateNanos = Math.min(call.deadlineNanos, now + leastPatienceNanos);
-        } else if (call.failure != null) {
+        } else if (call.nanosLeft(now) > 0) {
+            call.waitLonger(now, leastPatienceNanos);
+        } else if (failure != null) {
             link.giveUp(call);
-            complete(call, call.failure);
+            complete(call, failure);
         } else {
             link.giveUp(call);
             fail(
@@ -462,7 +466,7 @@ final class Router implements Link.Listener {
         fetchingRing = true;
         long now = clock.monotonicNanos();
         PendingCall call = question(now + RING_NANOS);
-        call.reply.whenComplete((reply, failure) -> fetchingRing = false);
+        call.reply().whenComplete((reply, failure) -> fetchingRing = false);
         if (from == null || !from.send(call, known.epoch(), now, RING_NANOS / ATTEMPT_SHARE)) {
             route(call);
         }
@@ -473,17 +477,16 @@ final class Router implements Link.Listener {
             stamps.observe(written.version());
         }
         settled(call);
-        call.reply.complete(reply);
+        call.reply().complete(reply);
     }
 
     private void fail(PendingCall call, MurmurException why) {
         settled(call);
-        call.reply.completeExceptionally(why);
+        call.reply().completeExceptionally(why);
     }
 
     private void settled(PendingCall call) {
-        call.isOver = true;
-        if (call.isCounted) {
+        if (call.settle()) {
             pending.decrementAndGet();
         }
     }

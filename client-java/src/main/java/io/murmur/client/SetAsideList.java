@@ -27,7 +27,7 @@ final class SetAsideList {
 
     SetAsideList(Cache<?, ?> cache) {
         this.calls = new FeedCalls(cache);
-        this.entry = FollowerEntry.setAside(cache.name);
+        this.entry = FollowerEntry.setAside(cache.name());
         this.clock = cache.clock();
     }
 

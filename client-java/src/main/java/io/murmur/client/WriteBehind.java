@@ -41,11 +41,11 @@ public final class WriteBehind<K, V> implements AutoCloseable {
     public record SetAside(String key, int tries, String why) {}
 
     WriteBehind(Cache<K, V> cache, CacheWriter<K, V> writer, WriteBehindOptions options) {
-        this.codec = cache.codec;
+        this.codec = cache.codec();
         this.stored = cache.stored().blocking();
         this.setAside = new SetAsideList(cache);
         this.worker =
-                new WriteBehindWorker(cache.stored(), rows -> write(cache.codec, rows, writer), setAside, options);
+                new WriteBehindWorker(cache.stored(), rows -> write(cache.codec(), rows, writer), setAside, options);
         worker.start();
     }
 

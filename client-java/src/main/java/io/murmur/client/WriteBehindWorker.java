@@ -109,7 +109,7 @@ final class WriteBehindWorker {
                 refusal = null;
             } catch (MurmurException e) {
                 if (!e.isTransient() && refusal == null) {
-                    LOG.error("write-behind of cache '{}' takes no more values: {}", cache.name, e.getMessage());
+                    LOG.error("write-behind of cache '{}' takes no more values: {}", cache.name(), e.getMessage());
                     refusal = e;
                 }
             }
@@ -124,7 +124,7 @@ final class WriteBehindWorker {
         } catch (MurmurException e) {
             LOG.warn(
                     "write-behind of cache '{}' could not leave its group; others go on in 30 s: {}",
-                    cache.name,
+                    cache.name(),
                     e.getMessage());
         } finally {
             stopped.countDown();
@@ -142,7 +142,7 @@ final class WriteBehindWorker {
         } catch (RuntimeException e) {
             feed.giveBack();
             if (goesOnAfter(TICK_MILLIS)) {
-                LOG.error("write-behind of cache '{}' is held up: {}", cache.name, e.toString());
+                LOG.error("write-behind of cache '{}' is held up: {}", cache.name(), e.toString());
             }
         }
     }
@@ -184,20 +184,20 @@ final class WriteBehindWorker {
     /** Logs what the database may have missed. Deletions by {@link WriteBehind#delete} are entries, which wait for any time. */
     private void report(EntryChange.Reason reason) {
         if (reason == EntryChange.Reason.NEW) {
-            LOG.info("write-behind of cache '{}' has no position, and writes all entries", cache.name);
+            LOG.info("write-behind of cache '{}' has no position, and writes all entries", cache.name());
         } else if (options.mirrorsRemovals()) {
             LOG.error(
                     "write-behind of cache '{}' has missed removals, because {}; delete the rows whose keys the cache does not have",
-                    cache.name,
+                    cache.name(),
                     reason == EntryChange.Reason.CLEARED
                             ? "the cache was cleared"
                             : "it was more than hint-window behind");
         } else if (reason == EntryChange.Reason.CLEARED) {
-            LOG.warn("cache '{}' was cleared; values that had not been written behind are lost", cache.name);
+            LOG.warn("cache '{}' was cleared; values that had not been written behind are lost", cache.name());
         } else {
             LOG.warn(
                     "write-behind of cache '{}' was more than hint-window behind, and writes all entries again",
-                    cache.name);
+                    cache.name());
         }
     }
 
@@ -211,7 +211,7 @@ final class WriteBehindWorker {
             LOG.warn(
                     "{} entries of cache '{}' were not written, and are tried again: {}",
                     rows.size(),
-                    cache.name,
+                    cache.name(),
                     failure.toString());
             pause(pauseMillis);
             pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
@@ -301,7 +301,7 @@ final class WriteBehindWorker {
                     throw e;
                 }
                 pause(TICK_MILLIS);
-                LOG.warn("write-behind of cache '{}' waits for the cluster: {}", cache.name, e.getMessage());
+                LOG.warn("write-behind of cache '{}' waits for the cluster: {}", cache.name(), e.getMessage());
             }
         }
     }

@@ -231,7 +231,7 @@ class LifecycleTest {
 
         try (FakeNode again = new FakeNode(1, "z1", node.port())) {
             again.know(cluster.ring(1, node));
-            assertThat(waiting.join().version().version.node()).isEqualTo(again.id());
+            assertThat(waiting.join().version().wireVersion().node()).isEqualTo(again.id());
         }
     }
 
@@ -271,8 +271,8 @@ class LifecycleTest {
 
         node.serveHeld();
 
-        assertThat(before.join().version().version.node()).isEqualTo(node.id());
-        assertThat(after.join().version().version.node()).isEqualTo(node.id());
+        assertThat(before.join().version().wireVersion().node()).isEqualTo(node.id());
+        assertThat(after.join().version().wireVersion().node()).isEqualTo(node.id());
         assertThat(node.accepted()).isEqualTo(accepted + 1);
         assertThat(client.retries()).isZero();
     }

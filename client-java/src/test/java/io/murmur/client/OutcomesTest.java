@@ -116,7 +116,7 @@ class OutcomesTest {
         assertThat(Objects.requireNonNull(
                                 owner.received(ClientRequest.Put.class).get(1).origin())
                         .version())
-                .isGreaterThan(first.version().version);
+                .isGreaterThan(first.version().wireVersion());
     }
 
     @Test
@@ -221,7 +221,7 @@ class OutcomesTest {
 
         owner.serveHeld();
 
-        assertThat(put.join().version().version.node()).isEqualTo(owner.id());
+        assertThat(put.join().version().wireVersion().node()).isEqualTo(owner.id());
     }
 
     @Test

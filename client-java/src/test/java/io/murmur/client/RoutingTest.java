@@ -197,7 +197,7 @@ class RoutingTest {
 
         Receipt receipt = FakeCluster.texts(client).blocking().put("k", "v");
 
-        assertThat(receipt.version().version.node()).isEqualTo(n2.id());
+        assertThat(receipt.version().wireVersion().node()).isEqualTo(n2.id());
         assertThat(client.ring().epoch()).isEqualTo(2);
     }
 
@@ -235,7 +235,7 @@ class RoutingTest {
             assertThat(n3.connections()).isEqualTo(1);
             n3.serveHeld();
 
-            assertThat(put.join().version().version.node()).isEqualTo(n3.id());
+            assertThat(put.join().version().wireVersion().node()).isEqualTo(n3.id());
             FakeCluster.await(() -> n3.connections() == 0);
             assertThat(n3.accepted()).isEqualTo(1);
             assertThat(client.connectedNodes()).isEqualTo(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
