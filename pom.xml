@@ -43,6 +43,8 @@
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
     <module>core/engine</module>
+    <module>core/security</module>
+    <module>testing/fixtures</module>
     <module>redis/lua</module>
     <module>client-java</module>
     <module>node</module>
@@ -58,6 +60,7 @@
     <module>benchmarks</module>
     <module>docker</module>
     <module>testing/scenarios</module>
+    <module>testing/system</module>
     <module>testing/redis-compatibility</module>
     <module>testing/architecture</module>
   </modules>
@@ -113,6 +116,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.14</postgresql.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <redis-authx.version>0.2.0</redis-authx.version>
     <redisson.version>4.8.0</redisson.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -221,6 +225,16 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -357,6 +371,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <!-- Line editing of the shell, alone; on Unix by way of stty, so that no native library is needed. -->
       <dependency>
