@@ -208,29 +208,20 @@ public final class ChangeFeed<K, V>
 
     /** Adds a cursor's next changes, and returns whether more may follow at once. */
     private boolean step(FeedCursors.Cursor cursor, List<EntryChange<K, V>> changes) {
-        Map<Key, ClientReply.Value> values = Map.of();
-        if (cursor.unread.isEmpty()) {
-            ChangePosition.Step step = calls.follow(cursor.position, cursor.shares);
-            values = step.values();
-            cursor.unread = step.keysOfEntries();
-            cursor.behindUnread = step.next();
-            ChangePosition.Restart restart = step.restart();
-            if (restart != null) {
-                told.clear();
-                Set<Integer> shares = Set.copyOf(cursor.shares);
-                changes.add(new EntryChange.StartedOver<>(
-                        EntryChange.Reason.valueOf(restart.name()),
-                        key -> shares.contains(FollowerGroup.shareOf(cache.codec().key(key)))));
-            }
+        if (cursor.hasUnread()) {
+            return cursor.readUnread(keys -> tell(keys, Map.of(), changes));
         }
-        boolean wereAny = !cursor.unread.isEmpty();
-        if (wereAny) {
-            cursor.unread = tell(cursor.unread.stream().filter(cursor::holds).toList(), values, changes);
+        ChangePosition.Step step = calls.follow(cursor.position(), cursor.shares());
+        cursor.expect(step.keysOfEntries(), step.next());
+        ChangePosition.Restart restart = step.restart();
+        if (restart != null) {
+            told.clear();
+            Set<Integer> shares = cursor.shares();
+            changes.add(new EntryChange.StartedOver<>(
+                    EntryChange.Reason.valueOf(restart.name()),
+                    key -> shares.contains(FollowerGroup.shareOf(cache.codec().key(key)))));
         }
-        if (cursor.unread.isEmpty()) {
-            cursor.position = cursor.behindUnread;
-        }
-        return wereAny || cursor.position.isLookingThrough();
+        return cursor.readUnread(keys -> tell(keys, step.values(), changes));
     }
 
     /** Tells of keys, of which those are read that have come without a value. Returns those for whose values there was no room in the answers. */

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +24,15 @@ final class FeedCursors {
     /** Place in the changes of some shares. */
     static final class Cursor {
 
-        final Set<Integer> shares = new HashSet<>();
+        private final Set<Integer> shares = new HashSet<>();
         /** So far all has been dealt with. */
         private ChangePosition settled;
         /** So far all has been told. */
-        ChangePosition position;
+        private ChangePosition position;
         /** Keys that have changed since, and are still to be read. */
-        List<Key> unread = List.of();
+        private List<Key> unread = List.of();
         /** Position once they have been. */
-        ChangePosition behindUnread;
+        private ChangePosition behindUnread;
 
         private Cursor(int share, ChangePosition at) {
             shares.add(share);
@@ -42,6 +43,41 @@ final class FeedCursors {
 
         boolean holds(Key key) {
             return shares.contains(FollowerGroup.shareOf(key));
+        }
+
+        Set<Integer> shares() {
+            return Set.copyOf(shares);
+        }
+
+        boolean hasUnread() {
+            return !unread.isEmpty();
+        }
+
+        ChangePosition position() {
+            return position;
+        }
+
+        /** Records the next changed keys, and the position that this cursor reaches once they have been read. */
+        void expect(List<Key> keys, ChangePosition next) {
+            unread = keys;
+            behindUnread = next;
+        }
+
+        /**
+         * Passes the unread keys to a reader, and advances the position once none is left.
+         *
+         * @param reader reads keys and returns those that it has yet to read
+         * @return whether more changes may follow immediately
+         */
+        boolean readUnread(UnaryOperator<List<Key>> reader) {
+            boolean wereAny = hasUnread();
+            if (wereAny) {
+                unread = reader.apply(unread.stream().filter(this::holds).toList());
+            }
+            if (unread.isEmpty()) {
+                position = behindUnread;
+            }
+            return wereAny || position.isLookingThrough();
         }
 
         private boolean isAtRest() {

@@ -38,7 +38,7 @@ class AtomicCallsTest {
 
     AtomicCallsTest() {
         cluster.own(1, owner);
-        client = cluster.client();
+        client = new SimulatedClock(cluster).client();
         cache = FakeCluster.texts(client).blocking();
     }
 
@@ -215,8 +215,7 @@ class AtomicCallsTest {
     void oneThatNobodyAnswersIsUnknown() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Change.class, FakeNode.silence()));
 
-        MurmurException failure =
-                failureOf(() -> cache.increment("k", 1, CallOptions.DEFAULT.withTimeout(FakeCluster.SHORT_TIMEOUT)));
+        MurmurException failure = failureOf(() -> cache.increment("k", 1));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);

@@ -120,20 +120,21 @@ class BatchTest {
 
     @Test
     void eachKeyFailsOnItsOwnAndByName() {
-        StandingClock clock = new StandingClock();
         for (FakeNode node : cluster.nodes()) {
             node.when(
                     ClientRequest.PutAll.class,
-                    clock.forThreeAttempts((request, peer) -> peer.reply(new ClientReply.Many(
+                    (request, peer) -> peer.reply(new ClientReply.Many(
                             request.id(),
                             1,
                             List.of(
                                     new ClientReply.Written(new Version(7, node.id()), 2, 2, 0),
                                     new ClientReply.Failed(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)),
-                                    new ClientReply.Failed(new Failure.Unavailable(1, 2)))))));
+                                    new ClientReply.Failed(new Failure.Unavailable(1, 2))))));
         }
 
-        Batch<String, Receipt> put = clock.texts(cluster).putAll(entries(3));
+        Batch<String, Receipt> put = FakeCluster.texts(new SimulatedClock(cluster).client())
+                .blocking()
+                .putAll(entries(3));
 
         assertThat(put.done()).containsOnlyKeys("key0");
         assertThat(put.failed()).containsOnlyKeys("key1", "key2");

@@ -16,9 +16,6 @@ final class FakeCluster implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** For timeouts that a test waits out, and within which something has to happen: longer than a busy machine stands still. */
-    static final Duration SHORT_TIMEOUT = Duration.ofMillis(2500);
-
     private final List<FakeNode> nodes = new ArrayList<>();
     private final List<MurmurClient> clients = new ArrayList<>();
 
@@ -34,6 +31,13 @@ final class FakeCluster implements AutoCloseable {
 
     FakeNode node(int number) {
         return nodes.get(number - 1);
+    }
+
+    FakeNode nodeAt(String address) {
+        return nodes.stream()
+                .filter(node -> node.address().equals(address))
+                .findFirst()
+                .orElseThrow();
     }
 
     List<FakeNode> nodes() {
@@ -55,7 +59,7 @@ final class FakeCluster implements AutoCloseable {
     /** A client that knows all nodes as seeds and is connected to all. It takes no node for late, however busy the machine is. */
     MurmurClient client(UnaryOperator<MurmurClient.Builder> with) {
         MurmurClient.Builder builder =
-                MurmurClient.builder().callTimeout(Duration.ofSeconds(10)).leastPatience(PATIENCE);
+                MurmurClient.builder().callTimeout(Duration.ofSeconds(10)).startTimeout(PATIENCE).leastPatience(PATIENCE);
         nodes.forEach(node -> builder.seed(node.address()));
         MurmurClient client = with.apply(builder).build();
         clients.add(client);
@@ -65,11 +69,6 @@ final class FakeCluster implements AutoCloseable {
 
     MurmurClient client() {
         return client(builder -> builder);
-    }
-
-    /** Has a client ask another node when one takes long, as it does by default. */
-    static MurmurClient.Builder hasty(MurmurClient.Builder builder) {
-        return builder.leastPatience(Duration.ofMillis(50));
     }
 
     static Cache<String, String> texts(MurmurClient client) {

@@ -57,8 +57,12 @@ final class FakeNode implements AutoCloseable {
         void to(ClientRequest request, Peer peer);
     }
 
-    /** The connection a request came by. */
-    record Peer(Channel channel, Outbox outbox) {
+    /**
+     * The connection that a request arrived on.
+     *
+     * @param ignored the ids of the requests that will never be answered
+     */
+    record Peer(Channel channel, Outbox outbox, Set<Long> ignored) {
 
         void reply(Message message) {
             outbox.send(message);
@@ -110,7 +114,7 @@ final class FakeNode implements AutoCloseable {
     private final List<Rule> rules = new ArrayList<>();
     private final Queue<ClientRequest> received = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
-    private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
+    private final Queue<Peer> peers = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
     private volatile @Nullable Message greeting;
     private volatile boolean greets = true;
@@ -213,13 +217,13 @@ final class FakeNode implements AutoCloseable {
         }
     }
 
-    Reaction serveAfter(long millis) {
-        return (request, peer) ->
-                peer.channel().eventLoop().schedule(() -> serve(request, peer), millis, TimeUnit.MILLISECONDS);
+    static Reaction silence() {
+        return (request, peer) -> peer.ignored().add(request.id());
     }
 
-    static Reaction silence() {
-        return (request, peer) -> {};
+    /** Returns whether the request with this id has arrived and has met {@link #silence}. */
+    boolean hasIgnored(long requestId) {
+        return peers.stream().anyMatch(peer -> peer.ignored().contains(requestId));
     }
 
     static Reaction reset() {
@@ -430,7 +434,7 @@ final class FakeNode implements AutoCloseable {
         public void channelActive(ChannelHandlerContext ctx) {
             accepted.incrementAndGet();
             Outbox outbox = new Outbox(ctx.channel(), MessageCodec.forClient(clock), new WireWriter(), 64 << 20);
-            peer = new Peer(ctx.channel(), outbox);
+            peer = new Peer(ctx.channel(), outbox, ConcurrentHashMap.newKeySet());
             peers.add(peer);
         }
 

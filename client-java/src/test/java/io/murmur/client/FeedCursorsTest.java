@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,9 @@ class FeedCursorsTest {
     @Test
     void whatIsToldAndNotDealtWithIsNotSettledByAnotherShare() {
         cursors.adopt(Map.of(0, at(1, 2)));
-        Objects.requireNonNull(cursors.next()).position = at(1, 9);
+        FeedCursors.Cursor cursor = Objects.requireNonNull(cursors.next());
+        cursor.expect(List.of(), at(1, 9));
+        cursor.readUnread(keys -> List.of());
         cursors.adopt(Map.of(0, at(1, 2), 1, at(1, 5)));
         assertThat(cursors.settled()).isEqualTo(Map.of(0, at(1, 2), 1, at(1, 5)));
     }

@@ -33,14 +33,32 @@ class LifecycleTest {
         cluster.close();
     }
 
-    private MurmurException failureToBuild(Duration startTimeout) {
+    private static MurmurException failureToBuild(MurmurClient.Builder builder, Duration startTimeout) {
         return catchThrowableOfType(
                 MurmurException.class,
-                () -> MurmurClient.builder()
-                        .seed(node.address())
-                        .startTimeout(startTimeout)
-                        .build()
-                        .close());
+                () -> builder.startTimeout(startTimeout).build().close());
+    }
+
+    /**
+     * Asserts that a client fails to start and gives a reason. The start timeout begins short, and doubles for as long
+     * as it expires before the client has learned the reason.
+     */
+    private static MurmurException assertStartFails(MurmurClient.Builder builder, String reason) {
+        Duration timeout = Duration.ofMillis(50);
+        MurmurException failure = failureToBuild(builder, timeout);
+        while (!String.valueOf(failure).contains(reason) && timeout.compareTo(FakeCluster.PATIENCE) < 0) {
+            timeout = timeout.multipliedBy(2);
+            failure = failureToBuild(builder, timeout);
+        }
+        assertThat(failure)
+                .isInstanceOf(MurmurException.ConnectionLost.class)
+                .hasMessageContaining("no node answered within %d ms", timeout.toMillis())
+                .hasMessageContaining(reason);
+        return failure;
+    }
+
+    private MurmurClient.Builder seeded() {
+        return MurmurClient.builder().seed(node.address());
     }
 
     // Connecting.
@@ -66,48 +84,35 @@ class LifecycleTest {
     void aSeedThatIsDownIsNamed() {
         node.close();
 
-        MurmurException failure = failureToBuild(FakeCluster.SHORT_TIMEOUT);
-
-        assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
-        assertThat(failure)
-                .hasMessageContaining("no node answered within %d ms", FakeCluster.SHORT_TIMEOUT.toMillis())
-                .hasMessageContaining(node.address())
-                .hasMessageContaining("refused");
+        assertThat(assertStartFails(seeded(), "refused")).hasMessageContaining(node.address());
     }
 
     @Test
     void aSeedThatRejectsIsQuoted() {
         node.greetWith(new Handshake.Rejected("protocol version 1 is too old"));
 
-        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT))
-                .hasMessageContaining(node.address() + ": protocol version 1 is too old");
+        assertStartFails(seeded(), node.address() + ": protocol version 1 is too old");
     }
 
     @Test
     void whoeverIsRefusedByOneNodeWhileAnotherMayComeBackIsNotCalledUnauthenticated() throws IOException {
         node.greetWith(new Handshake.Rejected("who are you", Handshake.Cause.NOT_AUTHENTICATED));
-        assertThat(failureToBuild(Duration.ofSeconds(10))).isInstanceOf(MurmurException.NotAuthenticated.class);
+        assertThat(failureToBuild(seeded(), FakeCluster.PATIENCE)).isInstanceOf(MurmurException.NotAuthenticated.class);
         int nobody;
         try (ServerSocket closed = new ServerSocket(0)) {
             nobody = closed.getLocalPort();
         }
 
-        assertThatThrownBy(() -> MurmurClient.builder()
-                        .seed(node.address())
-                        .seed("127.0.0.1:" + nobody)
-                        .startTimeout(FakeCluster.SHORT_TIMEOUT)
-                        .build())
-                .isInstanceOf(MurmurException.ConnectionLost.class)
-                .hasMessageContaining("who are you");
+        assertStartFails(seeded().seed("127.0.0.1:" + nobody), "who are you");
     }
 
     @Test
     void aSeedOfAnotherProtocolVersionIsNotSpokenTo() {
         node.greetWith(new Handshake.Welcome(MessageCodec.PROTOCOL + 1, "test", node.id(), "n1", 1, null));
 
-        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT))
-                .hasMessageContaining(
-                        "it speaks protocol version %d, not %d", MessageCodec.PROTOCOL + 1, MessageCodec.PROTOCOL);
+        assertStartFails(
+                seeded(),
+                "it speaks protocol version %d, not %d".formatted(MessageCodec.PROTOCOL + 1, MessageCodec.PROTOCOL));
         assertThat(node.received(ClientRequest.GetRing.class)).isEmpty();
     }
 
@@ -115,29 +120,26 @@ class LifecycleTest {
     void aSeedThatGreetsLikeAClientIsNoNode() {
         node.greetWith(new Handshake.Hello(1, "", null, "echo"));
 
-        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT)).hasMessageContaining("not a node's port");
+        assertStartFails(seeded(), "not a node's port");
     }
 
     @Test
     void aSeedThatSaysNothingIsGivenUpAndTriedAgain() {
         node.greetNobody();
 
-        assertThat(failureToBuild(FakeCluster.SHORT_TIMEOUT.plusSeconds(2)))
-                .hasMessageContaining("it did not answer the greeting within 2000 ms");
-        assertThat(node.accepted()).isGreaterThanOrEqualTo(2);
+        try (MurmurClient client = seeded().startWithoutNodes().build()) {
+            FakeCluster.await(() -> node.accepted() >= 2);
+
+            assertThatThrownBy(() -> FakeCluster.texts(client)
+                            .blocking()
+                            .get("k", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(1))))
+                    .hasMessageContaining("it did not answer the greeting within 2000 ms");
+        }
     }
 
     @Test
     void aSeedWhoseNameIsUnknownIsNamed() {
-        MurmurException failure = catchThrowableOfType(
-                MurmurException.class,
-                () -> MurmurClient.builder()
-                        .seed("no-such-host.invalid:7101")
-                        .startTimeout(Duration.ofSeconds(8))
-                        .build()
-                        .close());
-
-        assertThat(failure).hasMessageContaining("unknown host no-such-host.invalid");
+        assertStartFails(MurmurClient.builder().seed("no-such-host.invalid:7101"), "unknown host no-such-host.invalid");
     }
 
     @Test

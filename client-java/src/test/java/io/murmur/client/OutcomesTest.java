@@ -30,15 +30,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Done, not done, unknown: what a caller is told, and what is sent again on the way. n1 owns all keys, n2 is there to fall back to. */
+/**
+ * Tests what a caller learns about a call (done, not done or unknown) and which requests are retried. n1 owns all keys,
+ * and n2 is the fallback. All clients run on simulated time.
+ */
 @Timeout(60)
 class OutcomesTest {
 
-    /** For calls that nobody answers. */
-    private static final CallOptions BRIEFLY = CallOptions.DEFAULT.withTimeout(FakeCluster.SHORT_TIMEOUT);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    private final StandingClock clock = new StandingClock();
+    /** For calls that never succeed. */
+    private static final CallOptions BRIEFLY = CallOptions.DEFAULT.withTimeout(TIMEOUT);
+
+    /** The time after which a {@link #hastyClient} asks another node. */
+    private static final Duration HASTE = Duration.ofMillis(50);
+
     private final FakeCluster cluster = FakeCluster.of(2);
+    private final SimulatedClock clock = new SimulatedClock(cluster);
     private final FakeNode owner = cluster.node(1);
     private final FakeNode other = cluster.node(2);
     private final MurmurClient client;
@@ -46,7 +54,7 @@ class OutcomesTest {
 
     OutcomesTest() {
         cluster.own(1, owner);
-        client = cluster.client();
+        client = clock.client();
         cache = FakeCluster.texts(client).blocking();
     }
 
@@ -57,7 +65,7 @@ class OutcomesTest {
 
     /** A client that asks another node when one takes long. */
     private MurmurClient hastyClient() {
-        return cluster.client(FakeCluster::hasty);
+        return clock.client(builder -> builder.leastPatience(HASTE));
     }
 
     private static MurmurException failureOf(Runnable call) {
@@ -121,9 +129,9 @@ class OutcomesTest {
 
     @Test
     void aWriteWhoseConnectionsAllBreakIsUnknown() {
-        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, clock.forThreeAttempts(FakeNode.reset())));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.reset()));
 
-        MurmurException failure = failureOf(() -> clock.texts(cluster).put("k", "v"));
+        MurmurException failure = failureOf(() -> cache.put("k", "v", BRIEFLY));
 
         assertThat(failure).isInstanceOf(MurmurException.ConnectionLost.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
@@ -137,7 +145,8 @@ class OutcomesTest {
             peer.stopReading();
             deaf.add(peer);
         });
-        Cache<String, String> texts = FakeCluster.texts(hastyClient());
+        MurmurClient hasty = hastyClient();
+        Cache<String, String> texts = FakeCluster.texts(hasty);
         CompletableFuture<Receipt> deafening = texts.delete("k");
         FakeCluster.await(() -> !deaf.isEmpty());
 
@@ -147,7 +156,9 @@ class OutcomesTest {
             puts.add(texts.put("k" + i, mebibyte));
         }
         // The read is behind them, so when it has been answered, by the other node, all of them were sent.
-        texts.get("k", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(3))).join();
+        CompletableFuture<Optional<String>> read = texts.get("k");
+        clock.advance(hasty, HASTE);
+        read.join();
         deaf.remove().resetOnItsLoop();
 
         List<Throwable> failures = new ArrayList<>();
@@ -187,11 +198,8 @@ class OutcomesTest {
 
     @Test
     void aNodeThatDidNotAnswerIsAvoidedForAWhile() {
-        BlockingCache<String, String> hasty = FakeCluster.texts(
-                        cluster.client(builder -> FakeCluster.hasty(builder).clock(clock)))
-                .blocking();
-        // Time passes only while the owner says nothing.
-        owner.when(ClientRequest.Get.class, (request, peer) -> clock.advance(Duration.ofMillis(200)));
+        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient()).blocking();
+        owner.when(ClientRequest.Get.class, FakeNode.silence());
         hasty.get("k");
         owner.forgetReceived();
 
@@ -209,15 +217,17 @@ class OutcomesTest {
                 .put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMinutes(30)));
 
         assertThat(other.text(Key.of("texts", "k"))).isEqualTo("v");
+        assertThat(clock.elapsed()).isEqualTo(HASTE);
     }
 
     @Test
     void anAnswerThatIsLateCountsWhenItComesBeforeTheOthers() {
         owner.when(ClientRequest.Put.class, 1, owner.hold());
-        other.when(ClientRequest.Put.class, FakeNode.silence());
-        CompletableFuture<Receipt> put =
-                FakeCluster.texts(hastyClient()).put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMinutes(30)));
-        FakeCluster.await(() -> !other.received(ClientRequest.Put.class).isEmpty());
+        other.when(ClientRequest.Put.class, other.hold());
+        MurmurClient hasty = hastyClient();
+        CompletableFuture<Receipt> put = FakeCluster.texts(hasty).put("k", "v");
+        clock.advance(hasty, HASTE);
+        FakeCluster.await(() -> owner.held() == 1 && other.held() == 1);
 
         owner.serveHeld();
 
@@ -227,14 +237,12 @@ class OutcomesTest {
     @Test
     void aWriteThatNobodyAnswersTimesOutAsUnknown() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
-        long start = System.nanoTime();
 
         MurmurException failure = failureOf(() -> cache.put("k", "v", BRIEFLY));
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .isBetween(FakeCluster.SHORT_TIMEOUT, FakeCluster.SHORT_TIMEOUT.plusMillis(4700));
+        assertThat(clock.elapsed()).isEqualTo(TIMEOUT);
     }
 
     @Test
@@ -249,11 +257,14 @@ class OutcomesTest {
 
     @Test
     void anAnswerThatComesTooLateIsIgnored() {
-        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient()).blocking();
+        MurmurClient hastyClient = hastyClient();
+        BlockingCache<String, String> hasty = FakeCluster.texts(hastyClient).blocking();
         cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, FakeNode.silence()));
         owner.when(ClientRequest.Put.class, 1, owner.hold());
         other.when(ClientRequest.Get.class, FakeNode.silence());
-        MurmurException failure = failureOf(() -> hasty.put("k", "late", BRIEFLY));
+        CompletableFuture<Receipt> late = FakeCluster.texts(hastyClient).put("k", "late", BRIEFLY);
+        clock.advance(hastyClient, HASTE);
+        Throwable failure = late.handle((done, thrown) -> thrown).join();
         FakeCluster.await(() -> owner.held() == 1);
         owner.behave();
         owner.serveHeld();
@@ -263,20 +274,17 @@ class OutcomesTest {
 
         assertThat(failure).isInstanceOf(MurmurException.Timeout.class);
         assertThat(hasty.get("k")).contains("on time");
-        assertThat(client.connectedNodes()).isEqualTo(2);
+        assertThat(hastyClient.connectedNodes()).isEqualTo(2);
     }
 
     @Test
     void theDeadlineTravelsWithTheCallAndLeavesTimeForTheAnswer() {
-        BlockingCache<String, String> texts = clock.texts(cluster);
-        texts.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
-        texts.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
+        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
+        cache.put("k", "v", CallOptions.DEFAULT.withTimeout(Duration.ofMillis(200)));
 
         assertThat(owner.received(ClientRequest.Put.class))
                 .extracting(put -> TimeUnit.NANOSECONDS.toMillis(put.deadlineNanos()))
-                .satisfiesExactly(
-                        millis -> assertThat(millis).isBetween(25_000L, 29_975L),
-                        millis -> assertThat(millis).isBetween(1L, 180L));
+                .containsExactly(29_975L, 180L);
     }
 
     // Nodes that answer with a failure.
@@ -303,9 +311,9 @@ class OutcomesTest {
     void aFailureThatAllNodesGiveHasItsNameItsMessageAndItsEffect(
             Failure failure, Class<? extends MurmurException> named) {
         cluster.nodes()
-                .forEach(node -> node.when(ClientRequest.Put.class, clock.forThreeAttempts(node.failure(failure))));
+                .forEach(node -> node.when(ClientRequest.Put.class, node.failure(failure)));
 
-        MurmurException seen = failureOf(() -> clock.texts(cluster).put("k", "v"));
+        MurmurException seen = failureOf(() -> cache.put("k", "v", BRIEFLY));
 
         assertThat(seen).isInstanceOf(named).hasMessage(failure.message());
         assertThat(seen.effect().name()).isEqualTo(failure.effect().name());
@@ -316,9 +324,9 @@ class OutcomesTest {
         cluster.nodes()
                 .forEach(node -> node.when(
                         ClientRequest.Put.class,
-                        clock.forThreeAttempts(node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)))));
+                        node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))));
 
-        assertThat(failureOf(() -> clock.texts(cluster).put("k", "v")))
+        assertThat(failureOf(() -> cache.put("k", "v", BRIEFLY)))
                 .isInstanceOfSatisfying(MurmurException.Timeout.class, timeout -> {
                     assertThat(timeout.acknowledged()).isEqualTo(1);
                     assertThat(timeout.required()).isEqualTo(2);
@@ -365,10 +373,10 @@ class OutcomesTest {
     void ofSeveralPutsALaterRefusalDoesNotTakeBackThatAnEarlierAttemptMayHaveHappened() {
         FakeNode.Reaction refusal = (request, peer) -> peer.reply(
                 new ClientReply.Many(request.id(), 1, List.of(new ClientReply.Failed(new Failure.Unavailable(1, 2)))));
-        cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, clock.forThreeAttempts(refusal)));
-        owner.when(ClientRequest.PutAll.class, 1, clock.forThreeAttempts(FakeNode.reset()));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, refusal));
+        owner.when(ClientRequest.PutAll.class, 1, FakeNode.reset());
 
-        Batch<String, Receipt> put = clock.texts(cluster).putAll(Map.of("k", "v"));
+        Batch<String, Receipt> put = cache.putAll(Map.of("k", "v"), BRIEFLY);
 
         assertThat(put.failed())
                 .hasEntrySatisfying("k", failure -> assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN));
@@ -431,12 +439,11 @@ class OutcomesTest {
     void aNodeThatIsOverloadedIsGivenTime() {
         Failure overloaded = new Failure.Overloaded("the shard");
         cluster.nodes().forEach(node -> node.when(ClientRequest.Get.class, 1, node.failure(overloaded)));
-        long start = System.nanoTime();
 
         assertThat(cache.get("k")).isEmpty();
 
         // Two refusals: 20 ms, then 40 ms.
-        assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)).isGreaterThanOrEqualTo(60);
+        assertThat(clock.elapsed()).hasMillis(60);
     }
 
     @Test
@@ -444,12 +451,12 @@ class OutcomesTest {
         cluster.nodes()
                 .forEach(node -> node.when(
                         ClientRequest.Get.class,
-                        clock.forThreeAttempts(node.failure(new Failure.Overloaded("the shard")))));
+                        node.failure(new Failure.Overloaded("the shard"))));
 
-        // The clock never reaches the deadline.
-        MurmurException failure = failureOf(() -> clock.texts(cluster).get("k"));
+        MurmurException failure = failureOf(() -> cache.get("k", BRIEFLY));
 
         assertThat(failure).isInstanceOf(MurmurException.Overloaded.class);
+        assertThat(clock.elapsed()).isLessThan(TIMEOUT);
     }
 
     @Test
@@ -468,7 +475,7 @@ class OutcomesTest {
 
     @Test
     void aNodeThatIsMerelySlowHasAllTheTimeOnceTheSavingsAreSpent() {
-        MurmurClient calm = cluster.client(builder -> builder.leastPatience(Duration.ofSeconds(1)));
+        MurmurClient calm = clock.client(builder -> builder.leastPatience(Duration.ofSeconds(1)));
         Cache<String, String> texts = FakeCluster.texts(calm);
         cluster.nodes()
                 .forEach(node -> node.when(
@@ -488,9 +495,7 @@ class OutcomesTest {
         FakeCluster.await(() -> owner.held() == 1);
         // It answers others.
         texts.get("other").join();
-        owner.when(ClientRequest.Delete.class, 1, owner.serveAfter(1500));
-        texts.delete("other", CallOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)))
-                .join();
+        clock.advance(calm, Duration.ofMillis(1500));
         owner.serveHeld();
 
         assertThat(slow.join()).isEmpty();
@@ -501,7 +506,7 @@ class OutcomesTest {
 
     @Test
     void aCallOverTheBoundIsRefusedAtOnceWithoutEffect() {
-        MurmurClient small = cluster.client(builder -> builder.maxInFlight(1));
+        MurmurClient small = clock.client(builder -> builder.maxInFlight(1));
         Cache<String, String> texts = FakeCluster.texts(small);
         owner.when(ClientRequest.Put.class, 1, owner.hold());
 

@@ -73,20 +73,22 @@ class RoutingTest {
     @Test
     void aNodeThatHasStoppedGetsNoCallsUntilItAnswersAQuestion() {
         cluster.own(1, n1, n2);
-        BlockingCache<String, String> cache = FakeCluster.texts(
-                        cluster.client(builder -> builder.leastPatience(Duration.ofMillis(500))))
-                .blocking();
-        n1.when(ClientRequest.class, (request, peer) -> {});
+        SimulatedClock clock = new SimulatedClock(cluster);
+        MurmurClient client = clock.client(builder -> builder.leastPatience(Duration.ofMillis(500)));
+        BlockingCache<String, String> cache = FakeCluster.texts(client).blocking();
+        n1.when(ClientRequest.class, FakeNode.silence());
         int questionsBefore = questions(n1);
 
         while (questions(n1) < questionsBefore + 2) {
             get(cache, 1);
+            clock.advance(client, Duration.ofMillis(50));
         }
         assertThat(gets(n1)).isEqualTo(1);
 
         n1.behave();
         while (gets(n1) < 10) {
             get(cache, 1);
+            clock.advance(client, Duration.ofMillis(50));
         }
     }
 

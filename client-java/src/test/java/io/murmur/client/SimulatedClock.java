@@ -2,56 +2,90 @@ package io.murmur.client;
 
 import io.murmur.model.Clock;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
-/** A client's clock that stands until a test moves it, so that no call's time is over because the machine is busy. Safe from any thread. */
-final class StandingClock implements Clock {
+/**
+ * Simulated time for the clients of a {@link FakeCluster}, so that no test waits for a timeout and no pause of the
+ * machine causes one. Thread-safe.
+ *
+ * <p>Time passes by itself only while a client can do nothing but wait: all its connections are up, and each of its
+ * calls is either in a backoff or has met {@link FakeNode#silence}. Time stands still while a request is on its way or
+ * {@linkplain FakeNode#hold held}, unless the test calls {@link #advance}. Only one client should have calls in flight
+ * at a time.
+ */
+final class SimulatedClock implements Clock {
 
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+    /** The interval at which a client looks for calls that are late. */
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Shorter than any pause after a third attempt. */
-    private static final Duration LAST_MOMENT = Duration.ofMillis(30);
+    private final FakeCluster cluster;
+    private final AtomicLong nanos = new AtomicLong();
 
-    private final long startNanos = System.nanoTime();
-    private long passedNanos;
-    private boolean isRunning;
-    private long runningSinceNanos;
-    private int attempts;
-
-    /** The cache of a new client that goes by this clock. */
-    BlockingCache<String, String> texts(FakeCluster cluster) {
-        return FakeCluster.texts(cluster.client(builder -> builder.clock(this).callTimeout(CALL_TIMEOUT)))
-                .blocking();
+    SimulatedClock(FakeCluster cluster) {
+        this.cluster = cluster;
     }
 
-    synchronized void advance(Duration by) {
-        passedNanos += by.toNanos();
+    /** Returns a new client that uses this clock. */
+    MurmurClient client(UnaryOperator<MurmurClient.Builder> with) {
+        MurmurClient client = cluster.client(builder -> with.apply(builder.clock(this)));
+        Router router = client.router();
+        router.loop().scheduleWithFixedDelay(() -> skipWaiting(router), 1, 1, TimeUnit.MILLISECONDS);
+        return client;
     }
 
-    /**
-     * The same reaction, for a test with one call of {@link #texts} that fails again and again. The clock runs from the call's first attempt. At the
-     * third it stops just before the deadline: there is no time for a fourth, and no answer is late.
-     */
-    FakeNode.Reaction forThreeAttempts(FakeNode.Reaction reaction) {
-        return (request, peer) -> {
-            countAttempt();
-            reaction.to(request, peer);
-        };
+    MurmurClient client() {
+        return client(builder -> builder);
     }
 
-    private synchronized void countAttempt() {
-        attempts++;
-        if (attempts == 1) {
-            isRunning = true;
-            runningSinceNanos = System.nanoTime();
-        } else if (attempts == 3) {
-            isRunning = false;
-            passedNanos = CALL_TIMEOUT.minus(LAST_MOMENT).toNanos();
+    /** Lets time pass for a client, after it has sent the calls that were made before. */
+    void advance(MurmurClient client, Duration by) {
+        Router router = client.router();
+        router.loop()
+                .submit(() -> {
+                    for (long left = by.toNanos(); left > 0; left -= TICK_NANOS) {
+                        tick(router);
+                    }
+                })
+                .syncUninterruptibly();
+    }
+
+    /** Returns the simulated time that has passed since this clock was created. */
+    Duration elapsed() {
+        return Duration.ofNanos(nanos.get());
+    }
+
+    private void skipWaiting(Router router) {
+        while (isWaitingForTime(router)) {
+            tick(router);
         }
     }
 
+    private boolean isWaitingForTime(Router router) {
+        boolean isWaiting = router.hasParkedCalls();
+        for (Link link : router.links().all()) {
+            if (!link.isReady()) {
+                return false;
+            }
+            for (PendingCall call : link.inFlight().values()) {
+                if (!cluster.nodeAt(link.address()).hasIgnored(call.id())) {
+                    return false;
+                }
+                isWaiting |= !call.isOver();
+            }
+        }
+        return isWaiting;
+    }
+
+    private void tick(Router router) {
+        nanos.addAndGet(TICK_NANOS);
+        router.sweep();
+    }
+
     @Override
-    public synchronized long monotonicNanos() {
-        return startNanos + passedNanos + (isRunning ? System.nanoTime() - runningSinceNanos : 0);
+    public long monotonicNanos() {
+        return nanos.get();
     }
 
     @Override

@@ -21,7 +21,7 @@ final class CacheSettingsCodec {
     private static final List<CacheBudget.Eviction> EVICTIONS = List.of(
             CacheBudget.Eviction.NONE, CacheBudget.Eviction.LRU, CacheBudget.Eviction.LFU, CacheBudget.Eviction.TTL);
 
-    /** Added to the code of the eviction when letters of events follow: caches had none at first, and are read still. */
+    /** Flag in the eviction byte: the letters of the keyspace events follow. */
     private static final int WITH_EVENTS = 0x40;
 
     /** Of events. */
