@@ -31,7 +31,7 @@ class BatchTest {
     }
 
     private BlockingCache<String, String> cache() {
-        return FakeCluster.texts(cluster.client()).blocking();
+        return FakeCluster.texts(new SimulatedClock(cluster).client()).blocking();
     }
 
     private static Map<String, String> entries(int count) {
@@ -132,9 +132,7 @@ class BatchTest {
                                     new ClientReply.Failed(new Failure.Unavailable(1, 2))))));
         }
 
-        Batch<String, Receipt> put = FakeCluster.texts(new SimulatedClock(cluster).client())
-                .blocking()
-                .putAll(entries(3));
+        Batch<String, Receipt> put = cache().putAll(entries(3));
 
         assertThat(put.done()).containsOnlyKeys("key0");
         assertThat(put.failed()).containsOnlyKeys("key1", "key2");
@@ -154,7 +152,7 @@ class BatchTest {
     void aRequestThatFailsAsAWholeFailsEachOfItsKeys() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, FakeNode.reset()));
 
-        Batch<String, Receipt> put = cache().putAll(entries(3));
+        Batch<String, Receipt> put = cache().putAll(entries(3), CallOptions.DEFAULT.withTimeout(Duration.ofMillis(500)));
 
         assertThat(put.done()).isEmpty();
         assertThat(put.failed()).containsOnlyKeys("key0", "key1", "key2");

@@ -281,7 +281,7 @@ class LifecycleTest {
 
     @Test
     void aNodeThatSaysFarewellIsHungUpOnThoughItNeverAnswers() {
-        MurmurClient client = cluster.client(FakeCluster::hasty);
+        MurmurClient client = cluster.client(builder -> builder.leastPatience(Duration.ofMillis(50)));
         node.when(ClientRequest.Put.class, 1, node.hold());
         CompletableFuture<Receipt> unanswered = FakeCluster.texts(client).put("k", "v");
         FakeCluster.await(() -> node.held() == 1);
