@@ -77,6 +77,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <axe-core.version>4.11.1</axe-core.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <byte-buddy.version>1.18.15</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
     <debezium.version>3.7.1.Final</debezium.version>
@@ -339,6 +340,11 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>javax.cache</groupId>

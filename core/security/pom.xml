@@ -18,7 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-kernel</artifactId>
+      <artifactId>murmur-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-protocol</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -35,6 +39,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

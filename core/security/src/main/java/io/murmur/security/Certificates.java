@@ -39,7 +39,7 @@ record Certificates(X509Certificate own, SslContext listening, SslContext dialli
     static Certificates load(SecuritySettings files, Instant now) throws IOException {
         List<X509Certificate> chain = Pem.certificates(files.certificate());
         X509Certificate own = chain.get(0);
-        PrivateKey key = Pem.key(files.key());
+        PrivateKey key = PrivateKeys.read(files.key());
         if (!isPair(key, own.getPublicKey())) {
             throw new IOException(files.key() + " (tls.key) is not the key of the first certificate in "
                     + files.certificate() + " (tls.certificate)");

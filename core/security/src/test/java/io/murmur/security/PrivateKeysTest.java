@@ -1,0 +1,60 @@
+package io.murmur.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PrivateKeysTest {
+
+    private static String block(String type, String base64) {
+        return "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EC", "RSA", "Ed25519"})
+    void readsKeyThatFollowsACertificate(String algorithm, @TempDir Path folder)
+            throws GeneralSecurityException, IOException {
+        PrivateKey key =
+                KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+        String pem = block("PRIVATE KEY", Base64.getMimeEncoder().encodeToString(key.getEncoded()));
+        Path file = Files.writeString(folder.resolve("a.key"), "A comment\n" + block("CERTIFICATE", "AAAA") + pem);
+
+        assertThat(PrivateKeys.read(file).getEncoded()).isEqualTo(key.getEncoded());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ENCRYPTED PRIVATE KEY, AAAA, openssl pkcs8 -topk8 -nocrypt",
+        "RSA PRIVATE KEY, AAAA, openssl pkcs8 -topk8 -nocrypt",
+        "CERTIFICATE, AAAA, holds no unencrypted PKCS#8 key",
+        "PRIVATE KEY, A?!A, is not valid PEM",
+        "PRIVATE KEY, AAAA, holds a key that is none of"
+    })
+    void explainsWhyKeyIsUnusable(String type, String base64, String reason, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("a.key"), block(type, base64));
+
+        assertThatIOException()
+                .isThrownBy(() -> PrivateKeys.read(file))
+                .withMessageStartingWith(file.toString())
+                .withMessageContaining(reason);
+    }
+
+    @Test
+    void reportsMissingFile(@TempDir Path folder) {
+        assertThatIOException()
+                .isThrownBy(() -> PrivateKeys.read(folder.resolve("none.key")))
+                .withMessageContaining("none.key cannot be read: there is no such file");
+    }
+}
