@@ -38,6 +38,7 @@
     <module>testing/simulation</module>
     <module>gossip</module>
     <module>quorum</module>
+    <module>core/cache</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
     <module>core/engine</module>
@@ -219,6 +220,17 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-quorum</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-quorum</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-cache</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

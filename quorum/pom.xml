@@ -12,7 +12,7 @@
 
   <artifactId>murmur-quorum</artifactId>
   <name>${project.artifactId}</name>
-  <description>Reading and writing N replicas</description>
+  <description>Quorum reads and writes, replicas, Paxos and multi-key transactions</description>
 
   <dependencies>
     <dependency>
@@ -42,6 +42,24 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <!-- The tests of murmur-cache use these fixtures. -->
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Also with -Dmaven.test.skip: Maven resolves test dependencies even then. -->
+              <skip>false</skip>
+              <includes>
+                <include>io/murmur/quorum/Bench*</include>
+                <include>io/murmur/quorum/HandTime*</include>
+                <include>io/murmur/quorum/Layouts*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

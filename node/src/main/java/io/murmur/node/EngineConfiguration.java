@@ -11,7 +11,7 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapShares;
-import io.murmur.quorum.QuorumSettings;
+import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 

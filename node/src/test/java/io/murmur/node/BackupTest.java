@@ -14,7 +14,7 @@ import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
-import io.murmur.quorum.DecisionPause;
+import io.murmur.quorum.replica.DecisionPause;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

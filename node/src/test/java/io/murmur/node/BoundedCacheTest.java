@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.client.BlockingCache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.CallOptions;
@@ -12,7 +13,6 @@ import io.murmur.client.MurmurException;
 import io.murmur.engine.EngineShard;
 import io.murmur.node.cli.Main;
 import io.murmur.node.redis.RespClient;
-import io.murmur.quorum.CacheUse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -7,7 +7,6 @@ import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.kernel.message.EndpointLoad;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,13 +22,9 @@ class LoadMeterTest {
     private final Latencies latencies = new Latencies();
 
     private void took(Operation operation, long micros, int times) {
-        Latencies.Histogram histogram = Objects.requireNonNull(latencies.histograms.get(operation));
-        int bucket = 0;
-        while (bucket < BOUNDS_MICROS.length && micros > BOUNDS_MICROS[bucket]) {
-            bucket++;
+        for (int i = 0; i < times; i++) {
+            latencies.record(operation, micros * 1000);
         }
-        histogram.buckets[bucket] += times;
-        histogram.count += times;
     }
 
     private static EndpointLoad load(Latencies lately, long nanos) {

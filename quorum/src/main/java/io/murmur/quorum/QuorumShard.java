@@ -2,6 +2,7 @@ package io.murmur.quorum;
 
 import io.murmur.kernel.Promises;
 import io.murmur.kernel.Storage;
+import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.HybridClock;
 import io.murmur.kernel.data.Key;
@@ -13,93 +14,96 @@ import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;
-import java.util.HashMap;
+import io.murmur.quorum.call.AccessListener;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.common.QuorumStatistics;
+import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.paxos.CasOutcome;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ReplicaPlans;
+import io.murmur.quorum.read.KeyLists;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.quorum.read.ReadCoordinator;
+import io.murmur.quorum.replica.DecisionPause;
+import io.murmur.quorum.replica.DigestComparison;
+import io.murmur.quorum.replica.Replica;
+import io.murmur.quorum.replica.WriteAcknowledgements;
+import io.murmur.quorum.transaction.GroupChanges;
+import io.murmur.quorum.transaction.GroupFunction;
+import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A shard's replica and its coordinators, put together. All calls on the shard's thread; nothing blocks.
- */
+/** Assembles the replica and the coordinators of one shard. Call it only on the shard's thread; no method blocks. */
 public final class QuorumShard {
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
-    private final CasAcceptor ballots;
-    private final RecentWrites recentWrites;
     private final Replica replica;
+    private final CallContext context;
+    private final CasCoordinator atomics;
+    private final GroupChanges transactions;
+    private final WriteCoordinator writes;
     private final Coordinator coordinator;
     private final KeyLists keyLists;
-    private final Evictions evictions;
-    private final EvictionSchedule evictionSchedule;
-    private final Expiries expiries;
-    private final ChangeReporter changeReporter;
-    private final QuorumCounters counters = new QuorumCounters();
-
-    /** Puts together the only shard of a node. */
-    public QuorumShard(
-            QuorumEnvironment environment, QuorumSettings settings, long greatestTimestamp, long greatestPromise) {
-        this(environment, settings, new BudgetShares(), greatestTimestamp, greatestPromise);
-    }
+    private int backgroundChanges;
 
     /**
-     * @param shares the same for all shards of this node
-     * @param greatestTimestamp the greatest timestamp this node's storage has ever held or promised: stamps begin above it, wherever
-     *     the wall clock stands after a restart
-     * @param greatestPromise the greatest timestamp of a ballot that it has ever promised
+     * Creates a shard.
+     *
+     * @param greatestTimestamp the greatest timestamp that this node's storage has ever held or promised; new versions
+     *     start above it, whatever the wall clock says after a restart
+     * @param greatestPromise the greatest timestamp of a ballot that this node has ever promised
      */
     public QuorumShard(
-            QuorumEnvironment environment,
-            QuorumSettings settings,
-            BudgetShares shares,
-            long greatestTimestamp,
-            long greatestPromise) {
+            QuorumEnvironment environment, QuorumSettings settings, long greatestTimestamp, long greatestPromise) {
         this.environment = environment;
         this.settings = settings;
+        QuorumCounters counters = new QuorumCounters();
         HybridClock hybridClock = new HybridClock(environment.self(), environment.clock(), settings.maxClockDrift());
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
-        this.ballots = new CasAcceptor(hybridClock, environment.storage(), greatestTimestamp, greatestPromise);
-        this.recentWrites = new RecentWrites(environment.clock(), settings.maxClockDrift());
-        this.replica = new Replica(environment, settings, hybridClock, ballots, recentWrites, counters);
-        this.coordinator = new Coordinator(environment, settings, hybridClock, replica, counters);
-        this.keyLists = new KeyLists(coordinator, environment, settings);
-        this.evictions = new Evictions(environment, settings, coordinator, replica);
-        this.evictionSchedule =
-                new EvictionSchedule(environment, settings, evictions, coordinator.limits, counters, shares);
-        this.changeReporter = new ChangeReporter(environment, settings, replica);
-        this.expiries = new Expiries(environment, settings, coordinator, changeReporter);
+        this.replica = new Replica(environment, settings, hybridClock, counters, greatestTimestamp, greatestPromise);
+        this.context = new CallContext(environment, settings, hybridClock, replica, counters);
+        this.atomics = new CasCoordinator(context, this::sendBatches, this::settleLock);
+        this.transactions = new GroupChanges(context, atomics);
+        ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
+        this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
+        this.coordinator = new Coordinator(context, reads, writes, atomics);
+        this.keyLists = new KeyLists(context);
     }
 
-    /** What this shard's replica has promised: for whoever moves cells between replicas. */
+    private void sendBatches() {
+        writes.sendBatches();
+    }
+
+    private void sendWritesOf(Key key) {
+        writes.sendBeforeReading(key);
+    }
+
+    private void settleLock(Key key, GroupLock lock) {
+        transactions.settle(key, lock);
+    }
+
+    /** Returns the promises of this shard's replica, for code that copies cells between replicas. */
     public Promises promises() {
-        return new Promises() {
-            @Override
-            public long timestamp() {
-                return ballots.timestamp();
-            }
-
-            @Override
-            public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> then) {
-                ballots.raiseFloor(firstSlot, lastSlot, timestamp, then);
-            }
-
-            @Override
-            public void writing(Key key, Version version) {
-                ballots.writing(key, version);
-                ballots.came(key, version);
-                recentWrites.passing(key, version);
-            }
-        };
+        return replica.promises();
     }
 
     /** A coordinator asks this shard's replica; the answer goes back through the network. */
     public void receive(NodeId from, PeerRequest request) {
         if (request instanceof PeerRequest.Write write && ClearMark.isKey(write.key())) {
             // It is newer than what has been promised ahead: who went on with that would not know what became of it.
-            coordinator.leases.drop(write.key());
+            atomics.dropPreparedBallot(write.key());
         }
         replica.handle(from, request, reply -> environment.network().send(from, reply));
     }
@@ -126,7 +130,7 @@ public final class QuorumShard {
 
     /** Coordinates a client's call, of any keys, and replies exactly once; at once or later. */
     public void coordinate(ClientRequest request, Consumer<ClientReply> reply) {
-        coordinate(request, coordinator.now(), reply);
+        coordinate(request, context.now(), reply);
     }
 
     /**
@@ -145,19 +149,19 @@ public final class QuorumShard {
      * @param deadlineNanos on the monotonic clock
      */
     public <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
-        change(key, coordinator.now(), deadlineNanos, change, then);
+        change(key, context.now(), deadlineNanos, change, then);
     }
 
     /** The same for a call that came to this node some time ago. */
     public <R> void change(
             Key key, long sinceNanos, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
-        coordinator.change(key, sinceNanos, deadlineNanos, change, null, then);
+        atomics.change(key, sinceNanos, deadlineNanos, change, null, then);
     }
 
     /** The same, once, however often it is asked for, here and elsewhere, with this origin. */
     public <R> void changeOnce(
             Key key, long deadlineNanos, ChangeFunction<R> change, Origin origin, Consumer<CasOutcome<R>> then) {
-        coordinator.change(key, coordinator.now(), deadlineNanos, change, origin, then);
+        atomics.change(key, context.now(), deadlineNanos, change, origin, then);
     }
 
     /**
@@ -169,7 +173,7 @@ public final class QuorumShard {
      */
     public <R> void changeAll(
             List<Key> keys, long deadlineNanos, GroupFunction<R> change, Consumer<CasOutcome<R>> then) {
-        changeAll(keys, coordinator.now(), deadlineNanos, change, then);
+        changeAll(keys, context.now(), deadlineNanos, change, then);
     }
 
     /** The same for a call that came to this node some time ago. */
@@ -179,7 +183,7 @@ public final class QuorumShard {
             long deadlineNanos,
             GroupFunction<R> change,
             Consumer<CasOutcome<R>> then) {
-        coordinator.groups.change(keys, sinceNanos, deadlineNanos, change, then);
+        transactions.change(keys, sinceNanos, deadlineNanos, change, then);
     }
 
     /** Lists some keys of a cache that hold a value, and answers exactly once; at once or later. */
@@ -193,31 +197,14 @@ public final class QuorumShard {
      */
     public void ringChanged() {
         replica.serveParked();
-        coordinator.ringChanged();
-        evictionSchedule.budgetsChanged();
-        expiries.cachesChanged();
-    }
-
-    /** Has a node be told of changes from now on. */
-    public void track(NodeId from, TrackingMessage.Track track) {
-        if (changeReporter.receive(from, track) && track.isForFollowers()) {
-            expiries.cachesChanged();
-        }
-    }
-
-    /** Returns what tells of values that have expired; to be told of each change to what the storage holds. */
-    public Expiries expiries() {
-        return expiries;
-    }
-
-    /** Returns what reports changes to nodes whose clients keep values; to be told of each change to what the storage holds. */
-    public ChangeReporter changeReporter() {
-        return changeReporter;
+        context.plans().ringChanged();
+        writes.releaseBatches();
+        context.calls().forEach(Pending.class, Pending::ringChanged);
     }
 
     /** Returns what keeps changes of several keys out of a backup's snapshots; to be told of each change to what the storage holds. */
     public DecisionPause decisionPause() {
-        return replica.decisionPause;
+        return replica.decisionPause();
     }
 
     /**
@@ -225,12 +212,12 @@ public final class QuorumShard {
      * would not.
      */
     public @Nullable String lacking(int partition) {
-        return coordinator.plans.lacking(partition);
+        return context.plans().lacking(partition);
     }
 
     /** Calls on their way; 0 when a stopping node has drained. Of what this node does by itself nobody waits for the end. */
     public int pendingCalls() {
-        return coordinator.pendingCalls() - evictions.underWay();
+        return context.pendingCalls() - backgroundChanges;
     }
 
     /**
@@ -238,8 +225,8 @@ public final class QuorumShard {
      * for them. To be called once all calls have drained, and before the hints stop.
      */
     public void giveUpLateOwners() {
-        coordinator.writeBatches.releaseAll();
-        coordinator.lateAcknowledgements.giveUpAll();
+        writes.releaseBatches();
+        context.lateAcknowledgements().giveUpAll();
     }
 
     /**
@@ -248,24 +235,58 @@ public final class QuorumShard {
      * @param most of them
      */
     public List<Trace> underway(int most) {
-        coordinator.writeBatches.releaseAll();
+        writes.releaseBatches();
         return Pending.underway(environment.calls(), environment.clock().monotonicNanos(), most);
     }
 
     /** The last calls, at most 100, that took {@link QuorumSettings#slowThreshold} or longer; the latest first. */
     public List<Trace> slow() {
-        return coordinator.slow();
-    }
-
-    /** Returns by name how caches are used: those that were read, and those that have a budget. */
-    public Map<String, CacheUse> cacheUses() {
-        Map<String, CacheUse> uses = new HashMap<>(counters.hits());
-        evictionSchedule.uses().forEach((cache, use) -> uses.merge(cache, use, CacheUse::plus));
-        return uses;
+        return context.slowCalls().latestFirst().stream().map(TraceRecorder::trace).toList();
     }
 
     /** A snapshot of the counts, to be taken on the shard's thread. */
     public QuorumStatistics statistics() {
-        return counters.snapshot(coordinator.pendingCalls());
+        return context.counters().snapshot(context.pendingCalls());
+    }
+
+    // ---- for cache policies such as eviction and expiry
+
+    /** Sets the listener that is notified of the reads and writes that this shard coordinates. */
+    public void setAccessListener(AccessListener listener) {
+        context.setAccessListener(listener);
+    }
+
+    /** Returns the replicas of each partition and their liveness, as this shard sees them. */
+    public ReplicaPlans plans() {
+        return context.plans();
+    }
+
+    /** Starts or stops rejecting the writes that would make a cache grow. */
+    public void setFull(String cache, boolean isFull) {
+        context.limits().setFull(cache, isFull);
+    }
+
+    /** Returns whether an atomic operation in flight may miss a cell that this shard's replica holds. */
+    public boolean isUnsettled(Key key, Cell held) {
+        return replica.isUnsettled(key, held);
+    }
+
+    /** Sends a cell to the live replicas in {@code plan}, without waiting for replies, retrying or storing hints. */
+    public void writeUnacknowledged(Key key, Cell cell, ReplicaPlan plan) {
+        writes.writeUnacknowledged(key, cell, plan);
+    }
+
+    /**
+     * Changes a key atomically on the node's own behalf. The new cell gets a version of the current time, and the
+     * operation does not count among the {@link #pendingCalls}, so a stopping node does not wait for it.
+     */
+    public <R> void changeInBackground(Key key, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
+        // A ballot that was prepared with the previous change is as old as the value.
+        atomics.dropPreparedBallot(key);
+        backgroundChanges++;
+        atomics.change(key, context.now(), context.now() + settings.writeTimeout().toNanos(), change, null, outcome -> {
+            backgroundChanges--;
+            then.accept(outcome);
+        });
     }
 }

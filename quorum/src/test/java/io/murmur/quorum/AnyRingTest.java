@@ -2,6 +2,7 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.quorum.common.QuorumStatistics;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;

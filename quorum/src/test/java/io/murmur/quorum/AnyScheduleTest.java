@@ -15,6 +15,8 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +85,7 @@ class AnyScheduleTest {
         int places(ReplicaPlan placement, Predicate<@Nullable Cell> isSo) {
             int places = 0;
             for (int place = 0; place < placement.size(); place++) {
-                places |= isSo.test(held(placement.owners.get(place))) ? 1 << place : 0;
+                places |= isSo.test(held(placement.node(place))) ? 1 << place : 0;
             }
             return places;
         }
@@ -232,7 +234,7 @@ class AnyScheduleTest {
     /** The cells that are held as a write acknowledged at this level before the call would be. */
     private static List<Cell> acknowledged(Schedule schedule, ReplicaPlan placement, QuorumRule requirement) {
         List<Cell> acknowledged = new ArrayList<>();
-        for (NodeId owner : placement.owners) {
+        for (NodeId owner : placement.owners()) {
             Cell cell = schedule.held(owner);
             if (cell != null
                     && requirement.isMetBy(

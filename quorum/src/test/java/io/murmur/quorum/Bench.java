@@ -27,6 +27,8 @@ import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,43 +45,42 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The shard of node 1, an owner of every key; the other owners, its storage and its clock are moved by hand. */
-final class Bench {
+@SuppressWarnings("this-escape") // The shard calls back only after construction.
+public class Bench {
 
-    static final CacheSettings CACHE = CacheSettings.named("cache");
-    static final CacheSettings BRIEF =
+    public static final CacheSettings CACHE = CacheSettings.named("cache");
+    public static final CacheSettings BRIEF =
             new CacheSettings("brief", 3, Level.QUORUM, Level.QUORUM, Durability.INTERVAL, Duration.ofMinutes(1));
-    static final Key KEY = Key.of("cache", "key");
-    static final NodeId SELF = Layouts.node(1);
-    static final NodeId SECOND = Layouts.node(2);
-    static final NodeId THIRD = Layouts.node(3);
-    static final long WALL_MILLIS = 1_000_000;
-    static final int SHARD = 5;
+    public static final Key KEY = Key.of("cache", "key");
+    public static final NodeId SELF = Layouts.node(1);
+    public static final NodeId SECOND = Layouts.node(2);
+    public static final NodeId THIRD = Layouts.node(3);
+    public static final long WALL_MILLIS = 1_000_000;
+    public static final int SHARD = 5;
 
     /** A message that has left. */
-    record Sent(NodeId to, Message message) {}
+    public record Sent(NodeId to, Message message) {}
 
     /** Answers at once, or, when slow, once it is told to; refuses with a fault while it has one. */
-    static final class HandStorage implements Storage {
-        final Map<Key, Cell> held = new HashMap<>();
+    public static final class HandStorage implements Storage {
+        public final Map<Key, Cell> held = new HashMap<>();
         private final Deque<Runnable> waiting = new ArrayDeque<>();
         /** The readings promised, in the order in which they were. */
-        final List<Long> promises = new ArrayList<>();
+        public final List<Long> promises = new ArrayList<>();
 
         /** Values that count as used. */
-        final List<Uses.Used> used = new ArrayList<>();
+        public final List<Uses.Used> used = new ArrayList<>();
 
-        boolean isSlow;
-        boolean isInMemory;
-        boolean isLate;
-        boolean isFull;
-        int reads;
-        int writes;
+        public boolean isSlow;
+        public boolean isInMemory;
+        public boolean isLate;
+        public boolean isFull;
+        public int reads;
+        public int writes;
 
-        @Nullable
-        StorageFault fault;
+        public @Nullable StorageFault fault;
 
-        @Nullable
-        Durability lastDurability;
+        public @Nullable Durability lastDurability;
 
         @Override
         public void read(Key key, Consumer<ReadOutcome> then) {
@@ -165,7 +166,7 @@ final class Bench {
         }
 
         /** What was read is read now, and what was written is durable now. */
-        void catchUp() {
+        public void catchUp() {
             while (!waiting.isEmpty()) {
                 waiting.removeFirst().run();
             }
@@ -173,14 +174,14 @@ final class Bench {
     }
 
     /** A hint that the shard has asked for. */
-    record Hinted(NodeId owner, Key key, Cell cell, Consumer<Boolean> then) {}
+    public record Hinted(NodeId owner, Key key, Cell cell, Consumer<Boolean> then) {}
 
     /** Keeps hints at once, or, when slow, once it is told to; refuses while it is full. */
-    static final class HandHints implements Hints {
-        final List<Hinted> asked = new ArrayList<>();
+    public static final class HandHints implements Hints {
+        public final List<Hinted> asked = new ArrayList<>();
         private final Deque<Hinted> waiting = new ArrayDeque<>();
-        boolean isSlow;
-        boolean isFull;
+        public boolean isSlow;
+        public boolean isFull;
 
         @Override
         public void keep(NodeId target, Key key, Cell cell, Consumer<Boolean> then) {
@@ -193,18 +194,18 @@ final class Bench {
             }
         }
 
-        void catchUp() {
+        public void catchUp() {
             while (!waiting.isEmpty()) {
                 waiting.removeFirst().then().accept(!isFull);
             }
         }
 
-        List<NodeId> owners() {
+        public List<NodeId> owners() {
             return asked.stream().map(Hinted::owner).toList();
         }
 
         /** The values that are kept for an owner, in the order in which they came. */
-        List<String> valuesFor(NodeId owner) {
+        public List<String> valuesFor(NodeId owner) {
             return asked.stream()
                     .filter(hinted -> hinted.owner().equals(owner))
                     .map(hinted -> new String(((Cell.Live) hinted.cell()).value(), StandardCharsets.UTF_8))
@@ -212,45 +213,42 @@ final class Bench {
         }
     }
 
-    final HandHints hints = new HandHints();
-    final HandStorage storage = new HandStorage();
+    public final HandHints hints = new HandHints();
+    public final HandStorage storage = new HandStorage();
 
     /** With each write of a batch as a message of its own. */
-    final List<Sent> sent = new ArrayList<>();
+    public final List<Sent> sent = new ArrayList<>();
 
-    final List<Sent> batches = new ArrayList<>();
-    final List<ClientReply> replies = new ArrayList<>();
-    final Set<NodeId> dead = new HashSet<>();
+    public final List<Sent> batches = new ArrayList<>();
+    public final List<ClientReply> replies = new ArrayList<>();
+    public final Set<NodeId> dead = new HashSet<>();
     /** Whom the node was told to ask for a newer ring. */
-    final Set<NodeId> askedForRing = new HashSet<>();
+    public final Set<NodeId> askedForRing = new HashSet<>();
 
-    final QuorumShard shard;
-    final PeerCalls calls;
-    Ring ring;
+    protected final QuorumEnvironment environment;
+    protected final QuorumSettings settings;
+    public final QuorumShard shard;
+    public final PeerCalls calls;
+    public Ring ring;
 
     private final HandTime time = new HandTime();
     private final Clock clock = time.clock(0);
     private long lastCall;
 
     /** One region with three owners. */
-    Bench() {
+    public Bench() {
         this(Layouts.ring(3));
     }
 
-    Bench(Ring ring) {
+    public Bench(Ring ring) {
         this(ring, UnaryOperator.identity());
     }
 
-    Bench(Ring ring, UnaryOperator<QuorumSettings> change) {
+    public Bench(Ring ring, UnaryOperator<QuorumSettings> change) {
         this(ring, change, 1, 0);
     }
 
-    Bench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp) {
-        this(ring, change, seed, greatestTimestamp, new BudgetShares());
-    }
-
-    /** @param shares the same for all shards of the node */
-    Bench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp, BudgetShares shares) {
+    public Bench(Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp) {
         this.ring = ring;
         RingSource rings = new RingSource() {
             @Override
@@ -264,7 +262,7 @@ final class Bench {
             }
         };
         calls = new PeerCalls(SHARD, rings, new Random(seed));
-        QuorumEnvironment environment = new QuorumEnvironment(
+        environment = new QuorumEnvironment(
                 SELF,
                 clock,
                 time,
@@ -276,12 +274,8 @@ final class Bench {
                 rings,
                 hints);
         Map<String, CacheSettings> caches = Map.of("cache", CACHE, "brief", BRIEF);
-        shard = new QuorumShard(
-                environment,
-                change.apply(withBackgroundRepairShare(QuorumSettings.of(caches, SHARD), 0)),
-                shares,
-                greatestTimestamp,
-                0);
+        settings = change.apply(withBackgroundRepairShare(QuorumSettings.of(caches, SHARD), 0));
+        shard = new QuorumShard(environment, settings, greatestTimestamp, 0);
     }
 
     private void send(NodeId to, Message message) {
@@ -293,39 +287,39 @@ final class Bench {
         }
     }
 
-    long nanos() {
+    public long nanos() {
         return time.nanos();
     }
 
-    Clock clock() {
+    public Clock clock() {
         return clock;
     }
 
     /** Later than any timeout. */
-    long inFiveSeconds() {
+    public long inFiveSeconds() {
         return time.inFiveSeconds();
     }
 
-    int timersWaiting() {
+    public int timersWaiting() {
         return time.timersWaiting();
     }
 
-    void pass(Duration length) {
+    public void pass(Duration length) {
         time.pass(length);
     }
 
     /** Stands still, as a frozen process does: no timer runs before the next {@link #pass}. */
-    void freeze(Duration length) {
+    public void freeze(Duration length) {
         time.freeze(length);
     }
 
     /** So long that whoever was found away is no longer waited for. */
-    void passAnAbsence() {
+    public void passAnAbsence() {
         pass(Duration.ofMillis(500));
     }
 
     /** Another node asks this one, or answers it. */
-    void receive(NodeId from, Message message) {
+    public void receive(NodeId from, Message message) {
         switch (message) {
             case PeerRequest request -> shard.receive(from, request);
             case StoreWrites request -> shard.receive(from, request);
@@ -336,7 +330,7 @@ final class Bench {
     }
 
     /** A write is the last of its turn, and so leaves at once. */
-    void call(ClientRequest request) {
+    public void call(ClientRequest request) {
         if (request instanceof ClientRequest.Put
                 || request instanceof ClientRequest.PutAll
                 || request instanceof ClientRequest.Delete) {
@@ -346,65 +340,65 @@ final class Bench {
         }
     }
 
-    void put(String value, @Nullable Level level) {
+    public void put(String value, @Nullable Level level) {
         call(new ClientRequest.Put(++lastCall, 1, inFiveSeconds(), KEY, bytes(value), 0, level));
     }
 
-    void putSloppily(String value, @Nullable Level level) {
+    public void putSloppily(String value, @Nullable Level level) {
         call(new ClientRequest.Put(++lastCall, 1, inFiveSeconds(), KEY, bytes(value), 0, level, true, false, null));
     }
 
-    void putTraced(String value, @Nullable Level level, boolean sloppy) {
+    public void putTraced(String value, @Nullable Level level, boolean sloppy) {
         call(new ClientRequest.Put(++lastCall, 1, inFiveSeconds(), KEY, bytes(value), 0, level, sloppy, true, null));
     }
 
-    void getTraced(@Nullable Level level) {
+    public void getTraced(@Nullable Level level) {
         call(new ClientRequest.Get(++lastCall, 1, inFiveSeconds(), KEY, level, true));
     }
 
-    void get(@Nullable Level level) {
+    public void get(@Nullable Level level) {
         call(new ClientRequest.Get(++lastCall, 1, inFiveSeconds(), KEY, level));
     }
 
     /** The messages of a kind that have left for a node. */
-    <M> List<M> sentTo(NodeId node, Class<M> kind) {
+    public <M> List<M> sentTo(NodeId node, Class<M> kind) {
         return sent.stream()
                 .filter(one -> one.to().equals(node) && kind.isInstance(one.message()))
                 .map(one -> kind.cast(one.message()))
                 .toList();
     }
 
-    <M> M lastTo(NodeId node, Class<M> kind) {
+    public <M> M lastTo(NodeId node, Class<M> kind) {
         List<M> all = sentTo(node, kind);
         assertThat(all).as("sent to " + node).isNotEmpty();
         return all.get(all.size() - 1);
     }
 
-    void acknowledge(NodeId from) {
+    public void acknowledge(NodeId from) {
         receive(
                 from,
                 new PeerReply.WriteReply(lastTo(from, PeerRequest.Write.class).id(), 1, null));
     }
 
     /** A stand-in has made the last hint it got durable. */
-    void keep(NodeId standIn) {
+    public void keep(NodeId standIn) {
         receive(
                 standIn,
                 new PeerReply.HintStored(lastTo(standIn, PeerRequest.Hint.class).id(), 1));
     }
 
-    void supersede(NodeId from, Version greater) {
+    public void supersede(NodeId from, Version greater) {
         receive(
                 from,
                 new PeerReply.WriteReply(lastTo(from, PeerRequest.Write.class).id(), 1, greater));
     }
 
     /** The node answers the last read or digest read as an owner that holds this cell. */
-    void answer(NodeId from, @Nullable Cell held) {
+    public void answer(NodeId from, @Nullable Cell held) {
         answer(from, lastTo(from, PeerRequest.class), held);
     }
 
-    void answer(NodeId from, PeerRequest request, @Nullable Cell held) {
+    public void answer(NodeId from, PeerRequest request, @Nullable Cell held) {
         receive(
                 from,
                 switch (request) {
@@ -419,71 +413,69 @@ final class Bench {
     }
 
     /** The node refuses the last request it got. */
-    void refuse(NodeId from, Failure failure) {
+    public void refuse(NodeId from, Failure failure) {
         refuse(from, lastTo(from, PeerRequest.class), failure);
     }
 
-    void refuse(NodeId from, PeerRequest request, Failure failure) {
+    public void refuse(NodeId from, PeerRequest request, Failure failure) {
         long epoch = failure instanceof Failure.StaleRing stale ? stale.epoch() : 1;
         receive(from, new PeerReply.Refused(request.id(), epoch, failure));
     }
 
     /** The node refuses its last request by a ring of its own. */
-    void refuseByRing(NodeId from, long epoch) {
+    public void refuseByRing(NodeId from, long epoch) {
         refuse(from, new Failure.StaleRing(epoch, Failure.Effect.NONE));
     }
 
     /** The shard learns of a ring. */
-    void adopt(Ring next) {
+    public void adopt(Ring next) {
         ring = next;
         shard.ringChanged();
     }
 
     /** The ring of the next epoch, of which the shard has yet to be told, with the members and owners of this one. */
-    void moveRing(Ring next) {
+    public void moveRing(Ring next) {
         ring = Layouts.atEpoch(ring.epoch() + 1, next);
     }
 
     /** What came with the last reply. */
-    @Nullable
-    Trace trace() {
+    public @Nullable Trace trace() {
         assertThat(replies).isNotEmpty();
         return ((ClientReply.One) replies.get(replies.size() - 1)).trace();
     }
 
-    ClientReply.Result result() {
+    public ClientReply.Result result() {
         assertThat(replies).hasSize(1);
         return ((ClientReply.One) replies.get(0)).result();
     }
 
-    <R> R result(Class<R> kind) {
+    public <R> R result(Class<R> kind) {
         assertThat(result()).isInstanceOf(kind);
         return kind.cast(result());
     }
 
     /** What the only call, a read, found; null for nothing. */
-    @Nullable
-    String value() {
+    public @Nullable String value() {
         Cell.Live live = result(ClientReply.Value.class).cell();
         return live == null ? null : new String(live.value(), StandardCharsets.UTF_8);
     }
 
     /** The failure of the only call, which must be of this kind. */
-    <F> F failure(Class<F> kind) {
+    public <F> F failure(Class<F> kind) {
         Failure failure = result(ClientReply.Failed.class).failure();
         assertThat(failure).isInstanceOf(kind);
         return kind.cast(failure);
     }
 
-    static QuorumSettings withHedgeShare(QuorumSettings settings, double share) {
+    public static QuorumSettings withHedgeShare(QuorumSettings settings, double share) {
         return changed(settings, share, settings.backgroundRepairShare(), settings.slowThreshold());
     }
 
-    static QuorumSettings withBackgroundRepairShare(QuorumSettings settings, double share) {
+    public static QuorumSettings withBackgroundRepairShare(QuorumSettings settings, double share) {
         return changed(settings, settings.hedgeShare(), share, settings.slowThreshold());
     }
 
-    static QuorumSettings withSlowThreshold(QuorumSettings settings, Duration threshold) {
+    public static QuorumSettings withSlowThreshold(QuorumSettings settings, Duration threshold) {
         return changed(settings, settings.hedgeShare(), settings.backgroundRepairShare(), threshold);
     }
 
@@ -505,7 +497,7 @@ final class Bench {
                 settings.shards());
     }
 
-    static QuorumSettings withBounds(QuorumSettings settings, Limits limits, int maxPending, long maxReplyBytes) {
+    public static QuorumSettings withBounds(QuorumSettings settings, Limits limits, int maxPending, long maxReplyBytes) {
         return new QuorumSettings(
                 settings.caches(),
                 limits,
@@ -522,16 +514,16 @@ final class Bench {
                 settings.shards());
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static Version version(long wallMillis, NodeId node) {
+    public static Version version(long wallMillis, NodeId node) {
         return new Version(wallMillis << 16, node);
     }
 
     /** A value written by way of the second node. */
-    static Cell.Live live(long wallMillis, String value) {
+    public static Cell.Live live(long wallMillis, String value) {
         return new Cell.Live(version(wallMillis, SECOND), Cell.NEVER, bytes(value));
     }
 }

@@ -26,6 +26,7 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.PeerRequest.Read;
 import io.murmur.kernel.message.PeerRequest.ReadDigest;
 import io.murmur.kernel.message.PeerRequest.Write;
+import io.murmur.quorum.common.QuorumStatistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

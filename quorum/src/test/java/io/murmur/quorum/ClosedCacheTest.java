@@ -15,6 +15,7 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.PeerRequest.Write;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.common.QuorumSettings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -16,6 +16,9 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.common.QuorumStatistics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,23 +34,24 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A few nodes whose messages are lost, doubled and reordered, whose clocks differ and which crash; all by a seed. What is asked of them is up to others. */
-abstract class FaultyNodes {
+@SuppressWarnings("this-escape") // The nodes call back only after construction.
+public abstract class FaultyNodes {
 
     private static final Duration RESTART = Duration.ofMillis(250);
 
     /** What outlives a crash. */
-    static final class Disk {
-        final Map<Key, Cell> held = new HashMap<>();
-        long promise;
-        long timestamp;
+    public static final class Disk {
+        public final Map<Key, Cell> held = new HashMap<>();
+        public long promise;
+        public long timestamp;
     }
 
     /** Writes and promises wait for the log, in order; what has not come out of it when the process ends never has been. */
-    final class LoggedStorage implements Storage {
+    public final class LoggedStorage implements Storage {
         private final Disk disk;
         private final Deque<Runnable> log = new ArrayDeque<>();
 
-        LoggedStorage(Disk disk) {
+        public LoggedStorage(Disk disk) {
             this.disk = disk;
         }
 
@@ -88,11 +92,11 @@ abstract class FaultyNodes {
         }
 
         /** Returns what is durable now. */
-        Map<Key, Cell> held() {
+        public Map<Key, Cell> held() {
             return disk.held;
         }
 
-        void sync() {
+        public void sync() {
             for (int count = log.size(); count > 0; count--) {
                 log.removeFirst().run();
             }
@@ -100,14 +104,14 @@ abstract class FaultyNodes {
     }
 
     /** A node's life. */
-    final class Node {
-        final NodeId id;
-        final LoggedStorage storage;
-        final QuorumShard shard;
-        PeerCalls calls;
-        boolean isDown;
+    public final class Node {
+        public final NodeId id;
+        public final LoggedStorage storage;
+        public final QuorumShard shard;
+        public PeerCalls calls;
+        public boolean isDown;
 
-        Node(NodeId id) {
+        public Node(NodeId id) {
             this.id = id;
             Disk disk = disks.computeIfAbsent(id, none -> new Disk());
             this.storage = new LoggedStorage(disk);
@@ -145,7 +149,7 @@ abstract class FaultyNodes {
                     disk.promise);
         }
 
-        void receive(NodeId from, Message message) {
+        public void receive(NodeId from, Message message) {
             if (isDown) {
                 return;
             }
@@ -160,13 +164,13 @@ abstract class FaultyNodes {
 
     private static final CacheSettings CACHE = CacheSettings.named("cache");
 
-    final Random random;
+    public final Random random;
 
     /** A mistake to be noticed: promises are answered before they are durable, and lost in a crash. */
-    boolean forgetsPromises;
+    public boolean forgetsPromises;
 
-    final Map<NodeId, Node> nodes = new LinkedHashMap<>();
-    final HandTime time = new HandTime();
+    public final Map<NodeId, Node> nodes = new LinkedHashMap<>();
+    public final HandTime time = new HandTime();
     private final Ring ring;
     private final double trouble;
     private final Map<NodeId, Disk> disks = new HashMap<>();
@@ -174,7 +178,7 @@ abstract class FaultyNodes {
     private final List<Runnable> onTheirWay = new ArrayList<>();
 
     /** @param trouble how many messages are lost or doubled, 0 to 1 */
-    FaultyNodes(long seed, double trouble) {
+    public FaultyNodes(long seed, double trouble) {
         random = new Random(seed);
         this.trouble = trouble;
         ring = random.nextBoolean() ? Layouts.ring(3) : Layouts.withoutOwnersInFirstRegion();
@@ -182,12 +186,12 @@ abstract class FaultyNodes {
     }
 
     /** Asks some of them for something. */
-    abstract void call();
+    public abstract void call();
 
     /** A node has crashed: whoever waits for its answers gets none. */
-    abstract void lost(Node node);
+    public abstract void lost(Node node);
 
-    Node anyNode() {
+    public Node anyNode() {
         return new ArrayList<>(nodes.values()).get(random.nextInt(nodes.size()));
     }
 
@@ -197,7 +201,7 @@ abstract class FaultyNodes {
         }
     }
 
-    void run(int steps, boolean withCrashes) {
+    public void run(int steps, boolean withCrashes) {
         for (int i = 0; i < steps; i++) {
             int chance = random.nextInt(100);
             if (chance < 60 && !onTheirWay.isEmpty()) {
@@ -225,7 +229,7 @@ abstract class FaultyNodes {
         time.after(RESTART, () -> nodes.put(node.id, new Node(node.id)));
     }
 
-    void calmDown() {
+    public void calmDown() {
         for (int i = 0; i < 300; i++) {
             for (int round = 0; round < 4; round++) {
                 List<Runnable> arriving = List.copyOf(onTheirWay);
@@ -241,7 +245,7 @@ abstract class FaultyNodes {
         }
     }
 
-    long sum(ToLongFunction<QuorumStatistics> count) {
+    public long sum(ToLongFunction<QuorumStatistics> count) {
         return nodes.values().stream()
                 .mapToLong(node -> count.applyAsLong(node.shard.statistics()))
                 .sum();

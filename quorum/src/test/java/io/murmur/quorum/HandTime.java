@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** Time that passes when a test says so: clocks, and timers that run in their order. */
-final class HandTime implements Timers {
+public final class HandTime implements Timers {
 
     private static final long START_NANOS = 5_000_000_000L;
 
@@ -19,17 +19,17 @@ final class HandTime implements Timers {
     private long nanos = START_NANOS;
     private long timersSet;
 
-    long nanos() {
+    public long nanos() {
         return nanos;
     }
 
     /** Later than any timeout. */
-    long inFiveSeconds() {
+    public long inFiveSeconds() {
         return nanos + 5_000_000_000L;
     }
 
     /** Returns a clock whose wall time is ahead by this. */
-    Clock clock(long skewMillis) {
+    public Clock clock(long skewMillis) {
         return new Clock() {
             @Override
             public long monotonicNanos() {
@@ -50,11 +50,11 @@ final class HandTime implements Timers {
         return () -> timers.remove(due);
     }
 
-    int timersWaiting() {
+    public int timersWaiting() {
         return timers.size();
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         long until = nanos + time.toNanos();
         while (!timers.isEmpty() && timers.peek().atNanos() <= until) {
             Due due = timers.remove();
@@ -65,7 +65,7 @@ final class HandTime implements Timers {
     }
 
     /** Does some work, and then what that has put off to the end of the turn; no other timer runs. */
-    void inOneTurn(Runnable work) {
+    public void inOneTurn(Runnable work) {
         long first = timersSet;
         work.run();
         timers.stream()
@@ -80,7 +80,7 @@ final class HandTime implements Timers {
     }
 
     /** Stands still, as a frozen process does: no timer runs before the next {@link #pass}. */
-    void freeze(Duration time) {
+    public void freeze(Duration time) {
         nanos += time.toNanos();
     }
 }

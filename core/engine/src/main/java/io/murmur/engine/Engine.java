@@ -1,5 +1,9 @@
 package io.murmur.engine;
 
+import io.murmur.antientropy.BootstrapTask;
+import io.murmur.cache.eviction.BudgetShares;
+import io.murmur.cache.feed.ChangeJournals;
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.engine.EngineEnvironment.OfControl;
 import io.murmur.kernel.Loop;
 import io.murmur.kernel.RingSource;
@@ -28,14 +32,11 @@ import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.RingChange;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
-import io.murmur.quorum.BudgetShares;
-import io.murmur.quorum.CasOutcome;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeJournals;
-import io.murmur.quorum.ChangeTracker;
-import io.murmur.quorum.KeysCall;
-import io.murmur.quorum.KeysOutcome;
 import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.paxos.CasOutcome;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.StoreThreads;
 import java.io.IOException;
@@ -113,7 +114,7 @@ public final class Engine implements Receiver {
         this.census = new KeyCensus(settings.self().id(), environment.clock(), shards, this::ring);
         BudgetShares shares = new BudgetShares();
         for (int index = 0; index < environment.shards().size(); index++) {
-            shards.add(ShardAssembly.shard(index, settings, environment, interception, rings, shares, store));
+            shards.add(new EngineShard(index, settings, environment, interception, rings, shares, store));
         }
         this.membership = environment.control().ring() == null ? membership(environment, interception) : null;
         Ring kept = membership == null ? null : membership.ring();
@@ -398,7 +399,7 @@ public final class Engine implements Receiver {
             case TrackingMessage.Track track -> {
                 if (ring() != null) {
                     shards.forEach(
-                            shard -> shard.loop().run(() -> shard.quorum().track(from, track)));
+                            shard -> shard.loop().run(() -> shard.cache().track(from, track)));
                 }
             }
             case TrackingMessage.Changes report ->
@@ -492,5 +493,42 @@ public final class Engine implements Receiver {
     /** Returns the storage of all shards. */
     public ReplicaStore store() {
         return store;
+    }
+
+    /** Lets the control thread cancel the catch-up of one partition. Only {@link #cancel} runs outside the shard's thread. */
+    private static final class ShardBootstrap implements PartitionSyncs.Handle {
+
+        private final Loop shard;
+        private boolean isCancelled;
+        private @Nullable BootstrapTask begun;
+
+        ShardBootstrap(Loop shard) {
+            this.shard = shard;
+        }
+
+        void begin(BootstrapTask catchUp) {
+            begun = catchUp;
+            if (isCancelled) {
+                catchUp.cancel();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            shard.execute(() -> {
+                isCancelled = true;
+                if (begun != null) {
+                    begun.cancel();
+                }
+            });
+        }
+
+        /** What a catch-up's end means to membership: null when all is there, else why not. */
+        static @Nullable String failure(BootstrapTask.Outcome outcome) {
+            return switch (outcome) {
+                case BootstrapTask.CaughtUp ignored -> null;
+                case BootstrapTask.Failed failed -> failed.reason();
+            };
+        }
     }
 }

@@ -3,7 +3,7 @@ package io.murmur.engine;
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.kernel.ring.Member;
-import io.murmur.quorum.QuorumSettings;
+import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 import java.util.function.IntFunction;

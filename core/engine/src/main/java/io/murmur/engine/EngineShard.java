@@ -1,20 +1,31 @@
 package io.murmur.engine;
 
+import io.murmur.antientropy.OwnReplica;
+import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
+import io.murmur.cache.CacheShard;
+import io.murmur.cache.eviction.BudgetShares;
+import io.murmur.cache.eviction.CacheUse;
+import io.murmur.engine.EngineEnvironment.OfShard;
+import io.murmur.handoff.HintEnvironment;
 import io.murmur.kernel.Clock;
+import io.murmur.kernel.Hints;
 import io.murmur.kernel.Liveness;
 import io.murmur.kernel.Loop;
 import io.murmur.kernel.PeerCalls;
+import io.murmur.kernel.RingSource;
 import io.murmur.kernel.Storage;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Message;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.CasOutcome;
-import io.murmur.quorum.GroupFunction;
 import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.paxos.CasOutcome;
+import io.murmur.quorum.transaction.GroupFunction;
+import io.murmur.storage.ReplicaStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +51,7 @@ public final class EngineShard {
     private final Latencies latencies = new Latencies();
     private final PeerCalls calls;
     private final QuorumShard quorum;
+    private final CacheShard cache;
     private final SyncShard sync;
     private final ShardHints hints;
     private final KeyReplicas copies;
@@ -48,29 +60,82 @@ public final class EngineShard {
     private int coordinated;
     private long atOnceNanos;
 
+    /** Assembles the storage, quorum, cache policies, hints and repair of the shard with this index. */
     EngineShard(
             int index,
-            Loop loop,
-            Liveness liveness,
-            Clock clock,
-            Storage storage,
-            PeerCalls calls,
-            QuorumShard quorum,
-            SyncShard sync,
-            ShardHints hints,
-            KeyReplicas copies,
-            boolean hasRounds) {
+            EngineSettings settings,
+            EngineEnvironment environment,
+            Interception interception,
+            RingSource rings,
+            BudgetShares shares,
+            ReplicaStore store) {
+        OfShard world = environment.shards().get(index);
+        NodeId self = settings.self().id();
         this.index = index;
-        this.loop = loop;
-        this.liveness = liveness;
-        this.clock = clock;
-        this.storage = storage;
-        this.calls = calls;
-        this.quorum = quorum;
-        this.sync = sync;
-        this.hints = hints;
-        this.copies = copies;
-        this.hasRounds = hasRounds;
+        this.loop = world.loop();
+        this.liveness = world.liveness();
+        this.clock = environment.clock();
+        this.storage = interception.storage(store.shard(index));
+        this.calls = new PeerCalls(index, rings, world.random());
+        this.hints = new ShardHints(
+                new HintEnvironment(
+                        self,
+                        environment.clock(),
+                        world.loop().timers(),
+                        world.network(),
+                        calls,
+                        world.liveness(),
+                        world.random(),
+                        rings,
+                        environment.disk(),
+                        environment.hints(),
+                        world.loop(),
+                        environment.fatal()),
+                settings.hints().apply(index));
+        QuorumEnvironment quorumEnvironment = new QuorumEnvironment(
+                self,
+                environment.clock(),
+                world.loop().timers(),
+                world.network(),
+                calls,
+                storage,
+                world.liveness(),
+                world.random(),
+                interception.rings(rings),
+                interception.hints(settings.keepsHints() ? hints : Hints.NONE));
+        QuorumSettings quorumSettings = settings.quorum().apply(index);
+        this.quorum = new QuorumShard(
+                quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
+        this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
+        this.sync = new SyncShard(
+                new SyncEnvironment(
+                        self,
+                        environment.clock(),
+                        world.loop().timers(),
+                        world.network(),
+                        calls,
+                        new OwnReplica(
+                                storage,
+                                store.purgeBoundaries(index),
+                                store.rebuild(index),
+                                quorum.promises(),
+                                observer -> store.observe(
+                                        index,
+                                        interception
+                                                .observer(observer)
+                                                .and(cache.expiries())
+                                                .and(quorum.decisionPause())
+                                                .and(cache.changeReporter()))),
+                        world.liveness(),
+                        world.random(),
+                        rings),
+                settings.sync().apply(index),
+                hints);
+        this.copies = new KeyReplicas(
+                new KeyReplicas.Environment(
+                        environment.clock(), world.loop().timers(), world.network(), calls, world.liveness(), rings),
+                settings.copiesTimeout());
+        this.hasRounds = interception.hasRounds();
     }
 
     /** Returns this shard's number, from 0. From any thread. */
@@ -129,7 +194,7 @@ public final class EngineShard {
 
     /** Asks how caches are used, by their names; completes as {@link #askEach} does. From any thread. */
     public static CompletableFuture<Map<String, CacheUse>> cacheUses(List<EngineShard> shards) {
-        return askEach(shards, shard -> shard.quorum().cacheUses()).thenApply(all -> {
+        return askEach(shards, shard -> shard.cache().uses()).thenApply(all -> {
             Map<String, CacheUse> uses = new TreeMap<>();
             all.forEach(one -> one.forEach((name, use) -> uses.merge(name, use, CacheUse::plus)));
             return uses;
@@ -172,6 +237,7 @@ public final class EngineShard {
     /** Goes by a newer ring, or by the first. */
     void ringChanged() {
         quorum.ringChanged();
+        cache.ringChanged();
         if (hasRing) {
             sync.ringChanged();
             hints.ringChanged();
@@ -192,6 +258,10 @@ public final class EngineShard {
 
     public QuorumShard quorum() {
         return quorum;
+    }
+
+    public CacheShard cache() {
+        return cache;
     }
 
     /**

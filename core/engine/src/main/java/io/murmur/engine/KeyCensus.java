@@ -1,10 +1,10 @@
 package io.murmur.engine;
 
+import io.murmur.cache.eviction.ShardSample;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.quorum.ShardSample;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

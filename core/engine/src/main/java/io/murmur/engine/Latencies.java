@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import java.util.Collections;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
@@ -33,9 +34,19 @@ public final class Latencies {
 
     /** Counts of one operation; the buckets are not cumulative. */
     public static final class Histogram {
-        public final long[] buckets = new long[BOUNDS_MICROS.length + 1];
-        public long count;
-        public long sumNanos;
+        private final long[] buckets = new long[BOUNDS_MICROS.length + 1];
+        private long count;
+        private long sumNanos;
+
+        /** Returns the count of each bucket; see {@link Latencies#boundsMicros}. */
+        public long[] buckets() {
+            return buckets.clone();
+        }
+
+        /** Returns the total duration of all calls. */
+        public long sumNanos() {
+            return sumNanos;
+        }
 
         void add(Histogram other) {
             for (int i = 0; i < buckets.length; i++) {
@@ -55,8 +66,8 @@ public final class Latencies {
         }
     }
 
-    public final Map<Operation, Histogram> histograms = new EnumMap<>(Operation.class);
-    public final Map<String, Long> failures = new TreeMap<>();
+    private final Map<Operation, Histogram> histograms = new EnumMap<>(Operation.class);
+    private final Map<String, Long> failures = new TreeMap<>();
 
     public Latencies() {
         for (Operation operation : Operation.values()) {
@@ -71,11 +82,27 @@ public final class Latencies {
         return BOUNDS_MICROS.clone();
     }
 
-    public void note(ClientRequest request, ClientReply reply, long nanos) {
-        Histogram histogram = histogram(operation(request));
+    /** Returns an unmodifiable view of the histogram of each operation. */
+    public Map<Operation, Histogram> histograms() {
+        return Collections.unmodifiableMap(histograms);
+    }
+
+    /** Returns an unmodifiable view of the number of failed calls, by {@link Failure#name}. */
+    public Map<String, Long> failures() {
+        return Collections.unmodifiableMap(failures);
+    }
+
+    /** Records the duration of one call. */
+    public void record(Operation operation, long nanos) {
+        Histogram histogram = histogram(operation);
         histogram.count++;
         histogram.sumNanos += nanos;
         histogram.buckets[bucket(nanos / 1000)]++;
+    }
+
+    /** Records the duration of a request, and its failure if it failed. */
+    public void note(ClientRequest request, ClientReply reply, long nanos) {
+        record(operation(request), nanos);
         if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
             Failure failure = failed.failure();
             failures.merge(failure.name(), 1L, Long::sum);

@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.murmur.node.redis;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -1,11 +1,11 @@
 package io.murmur.node.redis;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.node.security.User;
-import io.murmur.quorum.ChangeTracker;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;

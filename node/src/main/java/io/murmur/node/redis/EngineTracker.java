@@ -1,7 +1,7 @@
 package io.murmur.node.redis;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.engine.Engine;
-import io.murmur.quorum.ChangeTracker;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

@@ -2,7 +2,7 @@ package io.murmur.node.redis;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.TaggedValue;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,13 +2,13 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.TrackingMessage.Change;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
-import io.murmur.quorum.ChangeTracker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.murmur.node.redis;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientRequest;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,6 +2,7 @@ package io.murmur.node.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -52,7 +53,6 @@ import io.murmur.node.redis.server.SubscribeCommands;
 import io.murmur.node.redis.server.WaitCommand;
 import io.murmur.node.redis.transaction.TransactionCommands;
 import io.murmur.node.redis.watch.CommandWatch;
-import io.murmur.quorum.CacheUse;
 import io.murmur.storage.StoreCounters;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class RespPort implements RespServer.Host, NodeFacts {
                 notices);
         node.shards()
                 .forEach(shard ->
-                        shard.loop().execute(() -> shard.quorum().expiries().tell(this::expired)));
+                        shard.loop().execute(() -> shard.cache().expiries().tell(this::expired)));
         Keyspace keys = new CallKeyspace(keyspace);
         this.scripts = new ScriptCommands(keys);
         this.commands = new Commands(groups(keys));

@@ -2,9 +2,9 @@ package io.murmur.node.redis;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.GroupFunction;
-import io.murmur.quorum.GroupFunction.Changed;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.transaction.GroupFunction;
+import io.murmur.quorum.transaction.GroupFunction.Changed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

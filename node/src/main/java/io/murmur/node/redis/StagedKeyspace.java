@@ -5,7 +5,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

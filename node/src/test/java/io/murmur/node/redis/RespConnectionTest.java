@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.node.SecurityFiles;
 import io.murmur.node.memory.ByteBudget;
 import io.murmur.node.security.Security;
-import io.murmur.quorum.ChangeTracker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Cell;
@@ -8,13 +8,16 @@ import io.murmur.kernel.data.TaggedValue;
 import io.murmur.kernel.message.AtomicOperation;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
+import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Limits that a client's call is checked against before any work is done for it. */
-final class CallLimits {
+public final class CallLimits {
 
     private static final long MAX_TTL_MILLIS = CacheSettings.MAX_TIME_TO_LIVE.toMillis();
 
@@ -30,7 +33,7 @@ final class CallLimits {
     }
 
     /** Has values for a cache refused, or taken again. */
-    void setFull(String cache, boolean isFull) {
+    public void setFull(String cache, boolean isFull) {
         if (isFull) {
             full.add(cache);
         } else {
@@ -38,8 +41,7 @@ final class CallLimits {
         }
     }
 
-    @Nullable
-    Failure refusal(AtomicOperation operation) {
+    public @Nullable Failure refusal(AtomicOperation operation) {
         // Whether there is room for it is known once it is applied.
         return switch (operation) {
             case AtomicOperation.PutIfAbsent it -> refusal(it.value(), it.timeToLiveMillis());
@@ -52,21 +54,17 @@ final class CallLimits {
         };
     }
 
-    /** What an operation wants is more than is allowed. */
-    @Nullable
-    Failure refusal(Key key, ChangeFunction.Step<?> step, Cell.@Nullable Live current) {
-        if (!(step instanceof ChangeFunction.Step.Put<?> put)) {
-            return null;
-        }
+    /** Returns why an atomic operation may not replace {@code current} with {@code value}, or null if it may. */
+    public @Nullable Failure refusalToReplace(Key key, byte[] value, Cell.@Nullable Live current) {
         // What takes no more room than before, as another time to live, is taken by a full cache as well.
-        boolean isNoLarger = current != null && put.value().length <= current.value().length;
+        boolean isNoLarger = current != null && value.length <= current.value().length;
         if (isNoLarger) {
             return null;
         }
         // Followers have to save their place, or they could not make room.
         return full.contains(key.cache()) && !ReservedKey.is(key)
                 ? new Failure.CacheFull(key.cache())
-                : refusal(put.value());
+                : refusal(value);
     }
 
     private @Nullable Failure refusal(byte[] value) {
@@ -77,7 +75,7 @@ final class CallLimits {
     }
 
     /** Whether a value has expired here, and may be alive by a clock that is as far behind as clocks may be. */
-    boolean hasExpiredJustNow(Cell cell, long wallMillis) {
+    public boolean hasExpiredJustNow(Cell cell, long wallMillis) {
         long apart = 2 * settings.maxClockDrift().toMillis();
         return cell instanceof Cell.Live live
                 && wallMillis >= live.expiresAtMillis()
@@ -89,7 +87,7 @@ final class CallLimits {
      *
      * @param ofCache the cache's own time to live, null when it has none
      */
-    static long expiry(long timeToLiveMillis, @Nullable Duration ofCache, long wallMillis) {
+    public static long expiry(long timeToLiveMillis, @Nullable Duration ofCache, long wallMillis) {
         long millis = timeToLiveMillis == ClientRequest.TTL_OF_CACHE && ofCache != null
                 ? Math.min(ofCache.toMillis(), MAX_TTL_MILLIS)
                 : timeToLiveMillis;
@@ -97,8 +95,7 @@ final class CallLimits {
     }
 
     /** Of what a client writes itself. */
-    @Nullable
-    Failure refusal(String cache, byte[] value, long timeToLiveMillis) {
+    public @Nullable Failure refusal(String cache, byte[] value, long timeToLiveMillis) {
         return full.contains(cache) ? new Failure.CacheFull(cache) : refusal(value, timeToLiveMillis);
     }
 
@@ -118,17 +115,16 @@ final class CallLimits {
     }
 
     /** @param calls how many are under way */
-    @Nullable
-    Failure refusal(Key key, @Nullable CacheSettings cache, int calls) {
+    public @Nullable Failure refusal(Key key, @Nullable CacheSettings cache, int calls) {
         if (cache == null) {
-            return Replica.unknownCache(key.cache());
+            return QuorumFailures.unknownCache(key.cache());
         }
         if (key.bytes().length > settings.limits().maxKeyBytes()) {
             return new Failure.BadRequest("a key of " + key.bytes().length + " bytes; at most "
                     + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
         }
         if (calls >= settings.maxPending()) {
-            counters.overloaded++;
+            counters.countOverload();
             return new Failure.Overloaded(calls + " calls are pending at the coordinator");
         }
         return null;

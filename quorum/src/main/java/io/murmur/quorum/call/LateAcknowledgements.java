@@ -1,9 +1,13 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.plan.FallbackNodes;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Bounded by number and by the bytes of the values: past that, the one that has waited longest gets its hints early.
  */
-final class LateAcknowledgements {
+public final class LateAcknowledgements {
 
     static final long MAX_BYTES = 32 << 20;
 
-    private final Coordinator coordinator;
+    private final QuorumEnvironment environment;
+    private final ReplicaRequests requests;
     private final int mostWrites;
 
     private @Nullable Late first;
@@ -30,8 +35,9 @@ final class LateAcknowledgements {
     private long bytes;
     private boolean isTimed;
 
-    LateAcknowledgements(Coordinator coordinator, int mostWrites) {
-        this.coordinator = coordinator;
+    LateAcknowledgements(QuorumEnvironment environment, ReplicaRequests requests, int mostWrites) {
+        this.environment = environment;
+        this.requests = requests;
         this.mostWrites = mostWrites;
     }
 
@@ -43,7 +49,7 @@ final class LateAcknowledgements {
      * @param silent the owners that have neither answered nor been stood in for; not none
      * @param standIns who may yet say that they keep it for them
      */
-    void await(
+    public void await(
             long id,
             TraceRecorder track,
             ReplicaPlan placement,
@@ -63,7 +69,7 @@ final class LateAcknowledgements {
     }
 
     /** Waits for nobody any longer: what is silent gets its hints now. */
-    void giveUpAll() {
+    public void giveUpAll() {
         while (first != null) {
             giveUp(first);
         }
@@ -75,14 +81,14 @@ final class LateAcknowledgements {
         }
         isTimed = true;
         long leftNanos =
-                first.track.deadlineNanos - coordinator.environment.clock().monotonicNanos();
-        coordinator.environment.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), this::expire);
+                first.track.deadlineNanos() - environment.clock().monotonicNanos();
+        environment.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), this::expire);
     }
 
     private void expire() {
         isTimed = false;
-        long now = coordinator.environment.clock().monotonicNanos();
-        while (first != null && first.track.deadlineNanos - now <= 0) {
+        long now = environment.clock().monotonicNanos();
+        while (first != null && first.track.deadlineNanos() - now <= 0) {
             first.track.timedOut(Ask.WRITE, Ask.HINT, Ask.ACCEPT);
             giveUp(first);
         }
@@ -91,11 +97,11 @@ final class LateAcknowledgements {
 
     private void giveUp(Late late) {
         remove(late);
-        coordinator.requests.hint(late.track, late.placement, late.silent, late.cell);
+        requests.hint(late.track, late.placement, late.silent, late.cell);
     }
 
     private void append(Late late) {
-        coordinator.calls.await(late.id, late);
+        environment.calls().await(late.id, late);
         late.before = last;
         if (last == null) {
             first = late;
@@ -108,7 +114,7 @@ final class LateAcknowledgements {
     }
 
     private void remove(Late late) {
-        coordinator.calls.close(late.id);
+        environment.calls().close(late.id);
         Late before = late.before;
         Late behind = late.behind;
         if (before == null) {
@@ -126,7 +132,7 @@ final class LateAcknowledgements {
     }
 
     /** One write's. */
-    final class Late implements Pending {
+    private final class Late implements Pending {
         private final long id;
         private final TraceRecorder track;
         private final ReplicaPlan placement;
@@ -174,8 +180,8 @@ final class LateAcknowledgements {
             settle(bit);
             switch (reply) {
                 case PeerReply.Refused refused -> {
-                    if (Pending.mayBeTakenLater(refused.failure())) {
-                        coordinator.requests.hint(track, placement, bit, cell);
+                    if (QuorumFailures.mayBeTakenLater(refused.failure())) {
+                        requests.hint(track, placement, bit, cell);
                     }
                 }
                 // Or it holds a greater one, and misses nothing either.
@@ -198,7 +204,7 @@ final class LateAcknowledgements {
             }
             settle(1 << place);
             if (!(reply instanceof PeerReply.HintStored)) {
-                coordinator.requests.hint(track, placement, 1 << place, cell);
+                requests.hint(track, placement, 1 << place, cell);
             }
         }
 

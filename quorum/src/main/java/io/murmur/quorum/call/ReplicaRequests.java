@@ -1,13 +1,17 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Reason;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.Replica;
 import java.util.function.Consumer;
 
 /** Requests of calls to owners and to those who stand in for them, and hints for owners that are away; each is noted in the call's track. */
-final class ReplicaRequests {
+public final class ReplicaRequests {
 
     private final QuorumEnvironment environment;
     private final Replica replica;
@@ -21,10 +25,10 @@ final class ReplicaRequests {
     }
 
     /** Asks an owner; the own copy is asked directly, and may have answered when this returns. */
-    void ask(TraceRecorder call, ReplicaPlan placement, int place, PeerRequest request, Reason why) {
-        NodeId owner = placement.owners.get(place);
+    public void ask(TraceRecorder call, ReplicaPlan placement, int place, PeerRequest request, Reason why) {
+        NodeId owner = placement.node(place);
         call.asked(owner, request, why);
-        if (place == placement.self) {
+        if (place == placement.self()) {
             replica.handle(owner, request, reply -> environment.calls().receive(environment.self(), reply));
         } else {
             environment.network().send(owner, request);
@@ -32,16 +36,16 @@ final class ReplicaRequests {
     }
 
     /** Asks a node that is no owner to keep a cell for one. */
-    void askStandIn(TraceRecorder call, NodeId standIn, PeerRequest.Hint request) {
+    public void askStandIn(TraceRecorder call, NodeId standIn, PeerRequest.Hint request) {
         call.asked(standIn, request, Reason.ABSENCE);
         environment.network().send(standIn, request);
     }
 
     /** Keeps hints of a cell for owners that are away. */
-    void hint(TraceRecorder call, ReplicaPlan placement, int absent, Cell cell) {
+    public void hint(TraceRecorder call, ReplicaPlan placement, int absent, Cell cell) {
         for (int place = 0; place < placement.size(); place++) {
             if ((absent & (1 << place)) != 0) {
-                hint(call, placement.owners.get(place), cell, ignored -> {});
+                hint(call, placement.node(place), cell, ignored -> {});
             }
         }
     }
@@ -51,13 +55,13 @@ final class ReplicaRequests {
      *
      * @param then whether it is durable
      */
-    void hint(TraceRecorder call, NodeId owner, Cell cell, Consumer<Boolean> then) {
+    public void hint(TraceRecorder call, NodeId owner, Cell cell, Consumer<Boolean> then) {
         call.askedForHint(environment.self(), owner);
-        environment.hints().keep(owner, call.key, cell, kept -> {
+        environment.hints().keep(owner, call.key(), cell, kept -> {
             if (kept) {
-                counters.hintsKept++;
+                counters.countStoredHint();
             } else {
-                counters.hintsRefused++;
+                counters.countRefusedHint();
             }
             call.answeredForHint(owner, kept);
             then.accept(kept);
@@ -65,20 +69,20 @@ final class ReplicaRequests {
     }
 
     /** Merges a cell into the stale owners' copies. */
-    void repair(TraceRecorder call, ReplicaPlan placement, int stale, long id, Cell cell, Reason why) {
+    public void repair(TraceRecorder call, ReplicaPlan placement, int stale, long id, Cell cell, Reason why) {
         repair(
                 call,
                 placement,
                 stale,
-                new PeerRequest.Write(id, placement.epoch, call.deadlineNanos, call.key, cell),
+                new PeerRequest.Write(id, placement.epoch(), call.deadlineNanos(), call.key(), cell),
                 why);
     }
 
     /** Has the stale owners do this. */
-    void repair(TraceRecorder call, ReplicaPlan placement, int stale, PeerRequest.Write write, Reason why) {
+    public void repair(TraceRecorder call, ReplicaPlan placement, int stale, PeerRequest.Write write, Reason why) {
         for (int place = 0; place < placement.size(); place++) {
             if ((stale & (1 << place)) != 0) {
-                counters.repairs++;
+                counters.countRepair();
                 ask(call, placement, place, write, why);
             }
         }

@@ -1,11 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The last calls of a shard that took long; the oldest makes room. */
-final class SlowCalls {
+public final class SlowCalls {
 
     static final int MOST = 100;
 
@@ -19,11 +19,11 @@ final class SlowCalls {
         this.thresholdNanos = thresholdNanos;
     }
 
-    boolean isSlow(long tookNanos) {
+    public boolean isSlow(long tookNanos) {
         return tookNanos >= thresholdNanos;
     }
 
-    void addIfSlow(@Nullable TraceRecorder call) {
+    public void addIfSlow(@Nullable TraceRecorder call) {
         if (call != null && isSlow(call.tookNanos())) {
             add(call);
         }
@@ -35,7 +35,7 @@ final class SlowCalls {
     }
 
     /** The latest first. */
-    List<TraceRecorder> latestFirst() {
+    public List<TraceRecorder> latestFirst() {
         List<TraceRecorder> all = new ArrayList<>();
         for (int back = 1; back <= MOST; back++) {
             TraceRecorder call = kept[Math.floorMod(next - back, MOST)];

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.Key;
@@ -18,6 +18,8 @@ import io.murmur.kernel.message.Trace.Outcome;
 import io.murmur.kernel.message.Trace.Reason;
 import io.murmur.kernel.message.Trace.Step;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,12 +37,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Outlives the call while answers come late, and in {@link SlowCalls}. So it holds neither what was read or written nor, once it has
  * answered, who waited.
  */
-final class TraceRecorder {
+public final class TraceRecorder {
 
     /** Who waits for a key's result, to be told once. */
-    interface Caller {
+    public interface Caller {
         /** @param track null when the call was refused before it began */
         void answer(Result result, @Nullable TraceRecorder track);
+
+        /**
+         * Answers a call that is rejected before it starts.
+         *
+         * @param refusal the reason, or null if the key's cache does not exist
+         */
+        default void reject(Key key, @Nullable Failure refusal) {
+            answer(new Failed(refusal == null ? QuorumFailures.unknownCache(key.cache()) : refusal), null);
+        }
     }
 
     /** Of each step: asked at, answered at, and the rest in bits. */
@@ -61,11 +72,11 @@ final class TraceRecorder {
     private static final Reason[] REASONS = Reason.values();
     private static final Answer.Plain[] ANSWERS = Answer.Plain.values();
 
-    final Key key;
-    final Level level;
-    final long startedNanos;
-    final long deadlineNanos;
-    private final Coordinator coordinator;
+    private final Key key;
+    private final Level level;
+    private final long startedNanos;
+    private final long deadlineNanos;
+    private final CallContext context;
     private final Trace.Kind kind;
     private @Nullable Caller caller;
     private int partition;
@@ -92,8 +103,8 @@ final class TraceRecorder {
     private @Nullable Failure failure;
 
     /** A call that begins now, and counts as pending until it {@link #end}s. */
-    TraceRecorder(
-            Coordinator coordinator,
+    public TraceRecorder(
+            CallContext context,
             Trace.Kind kind,
             Key key,
             Level level,
@@ -101,17 +112,33 @@ final class TraceRecorder {
             long startedNanos,
             long deadlineNanos,
             Caller caller) {
-        this.coordinator = coordinator;
+        this.context = context;
         this.kind = kind;
         this.key = key;
         this.level = level;
-        this.partition = placement.partition;
+        this.partition = placement.partition();
         this.startedNanos = startedNanos;
         this.deadlineNanos = deadlineNanos;
         this.caller = caller;
         this.nodes = new NodeId[placement.size()];
         this.numbers = new int[placement.size() * NUMBERS];
-        coordinator.begun();
+        context.begun();
+    }
+
+    public Key key() {
+        return key;
+    }
+
+    public Level level() {
+        return level;
+    }
+
+    public long startedNanos() {
+        return startedNanos;
+    }
+
+    public long deadlineNanos() {
+        return deadlineNanos;
     }
 
     boolean isUnderway() {
@@ -119,21 +146,21 @@ final class TraceRecorder {
     }
 
     /** From its beginning to its answer; less than nothing before that. */
-    long tookNanos() {
+    public long tookNanos() {
         return tookNanos;
     }
 
     /** Why the requests of this attempt are made that the level needs. */
-    Reason reason() {
+    public Reason reason() {
         return reason;
     }
 
     /** The call is begun anew, maybe by another ring. */
-    void beginAgain(Reason why, ReplicaPlan placement) {
+    public void beginAgain(Reason why, ReplicaPlan placement) {
         attempt++;
         reason = why;
         begunMicros = micros();
-        partition = placement.partition;
+        partition = placement.partition();
     }
 
     /** A node is asked; another one than this, or this one's own copy. */
@@ -153,9 +180,9 @@ final class TraceRecorder {
     }
 
     /** When the call began, another owner was asked for a digest, and the own cell was found. */
-    void readInBatch(NodeId other) {
+    public void readInBatch(NodeId other) {
         asked(other, Ask.DIGEST, reason);
-        note(coordinator.environment.self(), Ask.CELL, reason, begunMicros, Answer.Plain.CELL);
+        note(context.environment().self(), Ask.CELL, reason, begunMicros, Answer.Plain.CELL);
         numbers[(size - 1) * NUMBERS + 1] = begunMicros;
     }
 
@@ -164,7 +191,7 @@ final class TraceRecorder {
      *
      * @param answeredNanos when it has said that it holds it, if it has
      */
-    void writtenInBatch(NodeId owner, boolean isHeld, long answeredNanos) {
+    public void writtenInBatch(NodeId owner, boolean isHeld, long answeredNanos) {
         note(owner, Ask.WRITE, reason, begunMicros, isHeld ? Answer.Plain.HELD : Answer.Plain.NONE);
         if (isHeld) {
             numbers[(size - 1) * NUMBERS + 1] = microsAt(answeredNanos);
@@ -172,10 +199,10 @@ final class TraceRecorder {
     }
 
     /** The call was answered, and soon, before it got this track. */
-    void endedInBatch() {
+    public void endedInBatch() {
         caller = null;
         tookNanos = 0;
-        coordinator.ended();
+        context.ended();
     }
 
     /** A write of a write's cell, or of what a read has found. */
@@ -193,10 +220,10 @@ final class TraceRecorder {
     }
 
     /** Owners are not asked, since they are believed to be away. */
-    void foundAway(ReplicaPlan placement, int places) {
+    public void foundAway(ReplicaPlan placement, int places) {
         for (int place = 0; place < placement.size(); place++) {
             if ((places & (1 << place)) != 0) {
-                note(placement.owners.get(place), firstAsk(), reason, begunMicros, Answer.Plain.AWAY);
+                note(placement.node(place), firstAsk(), reason, begunMicros, Answer.Plain.AWAY);
             }
         }
     }
@@ -276,9 +303,9 @@ final class TraceRecorder {
 
     /** This node has said whether it keeps the hint that it was asked for. */
     void answeredForHint(NodeId owner, boolean isKept) {
-        int step = open(coordinator.environment.self(), Ask.HINT);
+        int step = open(context.environment().self(), Ask.HINT);
         while (step >= 0 && !owner.equals(targets.get(step))) {
-            step = open(coordinator.environment.self(), Ask.HINT, step);
+            step = open(context.environment().self(), Ask.HINT, step);
         }
         settle(step, isKept ? Answer.Plain.HELD : Answer.Plain.NOT_KEPT);
     }
@@ -318,7 +345,7 @@ final class TraceRecorder {
      *
      * @param awaited what this attempt was still to be told by whoever has not answered
      */
-    void timedOut(Ask... awaited) {
+    public void timedOut(Ask... awaited) {
         List<Ask> asks = List.of(awaited);
         for (int step = size - 1; step >= 0; step--) {
             int bits = numbers[step * NUMBERS + 2];
@@ -344,7 +371,7 @@ final class TraceRecorder {
     }
 
     private int micros() {
-        return microsAt(coordinator.environment.clock().monotonicNanos());
+        return microsAt(context.now());
     }
 
     private int microsAt(long nanos) {
@@ -352,18 +379,18 @@ final class TraceRecorder {
     }
 
     /** Of an atomic operation, whose result does not say it: how many owners hold what it has left, or found. */
-    void heldBy(int holders) {
+    public void heldBy(int holders) {
         owners = holders;
     }
 
     /** The call is over: its caller is told. */
-    void end(Result result) {
+    public void end(Result result) {
         Caller told = caller;
         if (told == null) {
             throw new IllegalStateException("a call is answered once");
         }
         caller = null;
-        tookNanos = Math.max(0, coordinator.environment.clock().monotonicNanos() - startedNanos);
+        tookNanos = Math.max(0, context.now() - startedNanos);
         switch (result) {
             case Value value -> owners = value.answered();
             case Written written -> owners = written.acknowledged();
@@ -372,13 +399,13 @@ final class TraceRecorder {
             case ClientReply.ChangedKeys ignored -> {}
             case Failed failed -> failure = bounded(failed.failure());
         }
-        coordinator.ended(this);
+        context.ended(this);
         told.answer(result, this);
     }
 
     /** What is known by now. */
-    Trace trace() {
-        long now = coordinator.environment.clock().monotonicNanos();
+    public Trace trace() {
+        long now = context.now();
         List<Step> steps = new ArrayList<>(size);
         for (int step = 0; step < size; step++) {
             int bits = numbers[step * NUMBERS + 2];
@@ -397,9 +424,9 @@ final class TraceRecorder {
                 kind,
                 key,
                 partition,
-                coordinator.environment.self(),
+                context.environment().self(),
                 level,
-                coordinator.environment.clock().wallMillis() - sinceStartMillis,
+                context.wallMillis() - sinceStartMillis,
                 microsAt(isUnderway() ? now : startedNanos + tookNanos),
                 outcome(),
                 List.copyOf(steps),

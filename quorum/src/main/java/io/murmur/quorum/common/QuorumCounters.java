@@ -1,150 +1,140 @@
-package io.murmur.quorum;
+package io.murmur.quorum.common;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.ReservedKey;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+/** Counts the events of one shard; {@link QuorumStatistics} describes each counter. Use it only on the shard's thread. */
+public final class QuorumCounters {
 
-/**
- * Counters of what a shard has done since it started. Written by the shard's thread alone; a snapshot for other threads is made on that thread.
- */
-final class QuorumCounters {
+    private long reads;
+    private long writes;
+    private long readsFailed;
+    private long writesFailed;
+    private long digestMismatches;
+    private long repairs;
+    private long repairsShared;
+    private long hedges;
+    private long restamps;
+    private long reroutes;
+    private long replicaRefusals;
+    private long expiredRequests;
+    private long parkedRequests;
+    private long overloaded;
+    private long hintsKept;
+    private long hintsRefused;
+    private long standInsCounted;
+    private long backgroundRepairs;
+    private long slowCalls;
+    private long changes;
+    private long changesFailed;
+    private long changesUnknown;
+    private long changeConflicts;
+    private long changesCombined;
+    private long changesInOneTrip;
+    private long outbidHere;
 
-    long reads;
-    long writes;
-    long readsFailed;
-    long writesFailed;
-    long digestMismatches;
-    long repairs;
-    long repairsShared;
-    long hedges;
-    long restamps;
-    long reroutes;
-    long replicaRefusals;
-    long expiredRequests;
-    long parkedRequests;
-    long overloaded;
-    long hintsKept;
-    long hintsRefused;
-    long standInsCounted;
-    long backgroundRepairs;
-    long slowCalls;
-    long changes;
-    long changesFailed;
-    long changesUnknown;
-    long changeConflicts;
-    long changesCombined;
-    long changesInOneTrip;
-    long outbidHere;
-
-    private final Map<String, Hits> hits = new HashMap<>();
-    private Hits last = new Hits("");
-
-    /** Reads of one cache. */
-    private static final class Hits {
-        final String cache;
-        long found;
-        long missed;
-        long expired;
-
-        @Nullable
-        BudgetForecast forecast;
-
-        Hits(String cache) {
-            this.cache = cache;
-        }
-    }
-
-    /** Counts a key that has been read. */
-    void read(Key key, boolean isFound) {
+    public void countRead() {
         reads++;
-        if (ReservedKey.is(key)) {
-            return;
-        }
-        Hits ofCache = hits(key);
-        if (ofCache.forecast != null) {
-            ofCache.forecast.read(key, isFound);
-        }
-        if (isFound) {
-            ofCache.found++;
-        } else {
-            ofCache.missed++;
-        }
     }
 
-    /** Takes note of the cell that a miss has met, before the {@link #read} is counted: one that is a value has expired. */
-    void missed(Key key, @Nullable Cell met) {
-        if (met == null || Cell.isGhost(met) || ReservedKey.is(key)) {
-            return;
-        }
-        Hits ofCache = hits(key);
-        if (met instanceof Cell.Live) {
-            ofCache.expired++;
-        }
-        // The tombstone of nobody is that of a mark which evicts.
-        if (ofCache.forecast != null && !met.version().isOfNobody()) {
-            ofCache.forecast.gone(key);
-        }
+    public void countWrite() {
+        writes++;
     }
 
-    /** Takes note of a key that is being written. */
-    void written(Key key) {
-        Hits ofCache = hits(key);
-        if (ofCache.forecast != null) {
-            ofCache.forecast.written(key);
-        }
+    public void countFailedRead() {
+        readsFailed++;
     }
 
-    /** Most calls are of the cache of the one before. */
-    private Hits hits(Key key) {
-        if (!last.cache.equals(key.cache())) {
-            last = hits.computeIfAbsent(key.cache(), Hits::new);
-        }
-        return last;
+    public void countFailedWrite() {
+        writesFailed++;
     }
 
-    /** Tells for how many entries a cache's budget has room. */
-    void budget(String cache, double entries) {
-        Hits ofCache = hits.computeIfAbsent(cache, Hits::new);
-        if (ofCache.forecast == null) {
-            ofCache.forecast = new BudgetForecast(entries);
-        } else {
-            ofCache.forecast.resize(entries);
-        }
+    public void countDigestMismatch() {
+        digestMismatches++;
     }
 
-    /** Forgets all caches but these, and the forecasts of those that have no budget: a cache that is made anew begins at 0. */
-    void retain(Set<String> caches, Set<String> bounded) {
-        hits.keySet().retainAll(caches);
-        last = new Hits("");
-        for (Hits ofCache : hits.values()) {
-            if (!bounded.contains(ofCache.cache)) {
-                ofCache.forecast = null;
-            }
-        }
+    public void countRepair() {
+        repairs++;
     }
 
-    /** Returns by cache how many keys were read, and found or not. */
-    Map<String, CacheUse> hits() {
-        return hits.values().stream()
-                .collect(Collectors.toMap(
-                        one -> one.cache,
-                        one -> new CacheUse(
-                                one.found,
-                                one.missed,
-                                one.expired,
-                                0,
-                                0,
-                                0,
-                                0,
-                                one.forecast == null ? CacheUse.Forecast.NONE : one.forecast.result())));
+    public void countSharedRepair() {
+        repairsShared++;
     }
 
-    QuorumStatistics snapshot(int pending) {
+    public void countHedges(int count) {
+        hedges += count;
+    }
+
+    public void countRestamp() {
+        restamps++;
+    }
+
+    public void countReroute() {
+        reroutes++;
+    }
+
+    public void countReplicaRefusal() {
+        replicaRefusals++;
+    }
+
+    public void countExpiredRequest() {
+        expiredRequests++;
+    }
+
+    public void countParkedRequest() {
+        parkedRequests++;
+    }
+
+    public void countOverload() {
+        overloaded++;
+    }
+
+    public void countStoredHint() {
+        hintsKept++;
+    }
+
+    public void countRefusedHint() {
+        hintsRefused++;
+    }
+
+    public void countStandIns(int count) {
+        standInsCounted += count;
+    }
+
+    public void countBackgroundRepairs(int count) {
+        backgroundRepairs += count;
+    }
+
+    public void countSlowCall() {
+        slowCalls++;
+    }
+
+    public void countChange() {
+        changes++;
+    }
+
+    public void countFailedChange() {
+        changesFailed++;
+    }
+
+    public void countUnknownChange() {
+        changesUnknown++;
+    }
+
+    public void countChangeConflict() {
+        changeConflicts++;
+    }
+
+    public void countCombinedChange() {
+        changesCombined++;
+    }
+
+    public void countChangeInOneTrip() {
+        changesInOneTrip++;
+    }
+
+    public void countRejectedBallot() {
+        outbidHere++;
+    }
+
+    public QuorumStatistics snapshot(int pending) {
         return new QuorumStatistics(
                 reads,
                 writes,

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.common;
 
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Hints;
@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
 /**
  * The world as one shard sees it.
  *
- * @param ring never goes back; {@link QuorumShard#ringChanged} is to be called when it has gone on
+ * @param ring never goes back; {@code QuorumShard.ringChanged} is to be called when it has gone on
  * @param hints keeps what owners miss that are away
  */
 public record QuorumEnvironment(

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.common;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
@@ -116,7 +116,7 @@ public record QuorumSettings(
     }
 
     /** Returns whether calls of this partition's keys are coordinated by this shard. */
-    boolean isOwn(int partition) {
+    public boolean isOwn(int partition) {
         return partition % shards == shard % shards;
     }
 }

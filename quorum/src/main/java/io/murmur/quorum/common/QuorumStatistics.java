@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.common;
 
 /**
  * A shard's counts since it started; all but the last only grow.

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
@@ -6,7 +6,9 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerReply.Link;
-import io.murmur.quorum.CasCall.Applied;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.paxos.CasCall.Applied;
+import io.murmur.quorum.replica.CasAcceptor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +30,7 @@ final class CasBatch {
     /** Operations that are applied together. */
     static final int MOST = 256;
 
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final CasQueue waiting;
     private final @Nullable Cell current;
     private final Version ballot;
@@ -46,12 +48,12 @@ final class CasBatch {
      * @param current what the key holds
      * @param ballot the version of what it is to hold
      */
-    CasBatch(Coordinator coordinator, CasQueue waiting, @Nullable Cell current, Version ballot) {
-        this.coordinator = coordinator;
+    CasBatch(CallContext context, CasQueue waiting, @Nullable Cell current, Version ballot) {
+        this.context = context;
         this.waiting = waiting;
         this.current = current;
         this.ballot = ballot;
-        this.wallMillis = coordinator.environment.clock().wallMillis();
+        this.wallMillis = context.wallMillis();
         this.state = Cell.visible(current, wallMillis);
     }
 
@@ -87,7 +89,7 @@ final class CasBatch {
 
     /** Applies all that wait, or as many as go together. */
     void applyAll() {
-        long nowNanos = coordinator.environment.clock().monotonicNanos();
+        long nowNanos = context.now();
         Set<Version> names = new HashSet<>();
         established.forEach(done -> isFirst(done.call(), names));
         for (CasCall<?> call : waiting.all()) {
@@ -122,7 +124,9 @@ final class CasBatch {
     private void apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
         Applied<?> one = call.apply(held, wallMillis, nowNanos);
-        Failure refusal = call.isStep() ? null : coordinator.limits.refusal(one.call().track.key, one.step(), held);
+        Failure refusal = !call.isStep() && one.step() instanceof ChangeFunction.Step.Put<?> put
+                ? context.limits().refusalToReplace(call.track().key(), put.value(), held)
+                : null;
         if (refusal != null) {
             waiting.fail(call, refusal);
             return;

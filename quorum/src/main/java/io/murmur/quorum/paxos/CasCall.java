@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
@@ -6,7 +6,8 @@ import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
-import java.time.Duration;
+import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.TraceRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param <R> what its change answers
  */
-final class CasCall<R> {
+public final class CasCall<R> {
 
     /** Who waits for it; one of the two is called, once. */
-    interface Told<R> {
+    public interface Told<R> {
         /**
          * @param version of the cell that was left, or found; null when there was none
          * @param holders owners that hold it
@@ -34,13 +35,7 @@ final class CasCall<R> {
 
     private static final Logger LOG = LoggerFactory.getLogger(CasCall.class);
 
-    /**
-     * So long an operation without a name may be begun, and begun anew: clients of Redis that have given up send their command again, with nothing that
-     * tells it from a new one, and none of them waits for less than 2 s by default.
-     */
-    static final long UNNAMED_NANOS = Duration.ofMillis(1500).toNanos();
-
-    final TraceRecorder track;
+    private final TraceRecorder track;
     private final ChangeFunction<R> change;
     private final Told<R> told;
     private final List<Runnable> behind = new ArrayList<>(0);
@@ -57,24 +52,28 @@ final class CasCall<R> {
         this.origin = origin;
     }
 
+    TraceRecorder track() {
+        return track;
+    }
+
     /** Whether it is a step of a change of several keys: that is done however late, and whatever the limits say. */
     boolean isStep() {
-        return change instanceof GroupSteps.OneStep<?>;
+        return change instanceof TransactionStep<?>;
     }
 
     /** Whether others wait until it has been done. */
     boolean isUrgent() {
-        return GroupSteps.isUrgent(change);
+        return TransactionStep.isUrgent(change);
     }
 
     /** Whether the key will be changed once more by this shard, soon. */
     boolean isToBeFollowed() {
-        return change instanceof GroupSteps.Take;
+        return change instanceof TransactionStep<?> step && step.isToBeFollowed();
     }
 
     /** Whether it need not wait for the change of several keys that has taken this one. */
     boolean passes(GroupLock lock) {
-        return change instanceof GroupSteps.OneStep<?> step && step.passes(lock);
+        return change instanceof TransactionStep<?> step && step.passes(lock);
     }
 
     @Nullable
@@ -133,7 +132,7 @@ final class CasCall<R> {
     /** Applies it, unless it is too late for that. */
     Applied<R> apply(Cell.@Nullable Live current, long wallMillis, long nowNanos) {
         ChangeFunction.Step<R> step = change.apply(current, wallMillis);
-        boolean isTooLate = origin == null && !isStep() && nowNanos - track.startedNanos > UNNAMED_NANOS;
+        boolean isTooLate = origin == null && !isStep() && nowNanos - track.startedNanos() > CallTimes.UNNAMED_NANOS;
         return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.answer()) : step, isTooLate);
     }
 
@@ -165,7 +164,7 @@ final class CasCall<R> {
     }
 
     /** Runs this once it has been answered. */
-    void whenAnswered(Runnable then) {
+    public void whenAnswered(Runnable then) {
         if (isAnswered) {
             then.run();
         } else {

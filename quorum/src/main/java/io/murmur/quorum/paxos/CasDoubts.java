@@ -1,9 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.PeerReply.Link;
-import io.murmur.quorum.CasCall.Applied;
+import io.murmur.quorum.paxos.CasCall.Applied;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

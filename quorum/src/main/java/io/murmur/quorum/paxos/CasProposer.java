@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
@@ -12,11 +12,18 @@ import io.murmur.kernel.message.PeerReply.Link;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
-import io.murmur.quorum.CasCall.Applied;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.paxos.CasCall.Applied;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.CasAcceptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +73,30 @@ final class CasProposer implements Pending {
         ENDED
     }
 
-    private final Coordinator coordinator;
+    /**
+     * The state that all proposers of one shard share.
+     *
+     * @param leases the ballots that were prepared in advance
+     * @param settleLock called when an operation has to wait for a transaction's lock
+     * @param onEnd called when a proposer has answered all its operations
+     */
+    record Shared(
+            PreparedBallot.Kept leases,
+            CasTurns turns,
+            BiConsumer<Key, GroupLock> settleLock,
+            BiConsumer<Key, CasProposer> onEnd) {}
+
+    /**
+     * A cell that the replicas are asked to accept.
+     *
+     * @param operations the operations that produced the cell
+     * @param isInOneTrip whether its ballot was promised together with the previous cell
+     * @param next the ballot to promise together with this cell, or null
+     */
+    private record Proposal(Cell cell, List<Applied<?>> operations, boolean isInOneTrip, @Nullable Version next) {}
+
+    private final CallContext context;
+    private final Shared shared;
     private final Key key;
     private final CasQueue waiting;
     private final CasDoubts doubts = new CasDoubts();
@@ -78,27 +108,24 @@ final class CasProposer implements Pending {
     private long id = NONE;
     private Version ballot;
     private long deadlineNanos;
-    private @Nullable CasProposal proposal;
+    private @Nullable Proposal proposal;
     /** Whether this shard has changed the key just before. */
     private boolean isFollowUp;
 
     private boolean isPatienceShort;
 
     /** @param first the operation that it begins with */
-    CasProposer(Coordinator coordinator, Key key, ReplicaPlan placement, CasCall<?> first) {
-        this.coordinator = coordinator;
+    CasProposer(CallContext context, Shared shared, Key key, ReplicaPlan placement, CasCall<?> first) {
+        this.context = context;
+        this.shared = shared;
         this.key = key;
-        this.waiting = new CasQueue(coordinator);
-        this.timer = new CasTimer(coordinator, key);
-        this.taken = new TakenKey(coordinator, key);
-        this.round = new CasRound(coordinator, placement, false, 0);
-        this.track = first.track;
-        this.ballot = coordinator.hybridClock.stamp();
+        this.waiting = new CasQueue(context);
+        this.timer = new CasTimer(context, shared.turns(), key);
+        this.taken = new TakenKey(context.environment().storage(), shared.settleLock(), key);
+        this.round = new CasRound(context, placement, false, 0);
+        this.track = first.track();
+        this.ballot = context.hybridClock().stamp();
         add(first);
-    }
-
-    Key key() {
-        return key;
     }
 
     @Override
@@ -108,7 +135,7 @@ final class CasProposer implements Pending {
 
     @Override
     public ReplicaPlan placement() {
-        return round.placement;
+        return round.placement();
     }
 
     boolean isFull() {
@@ -125,9 +152,9 @@ final class CasProposer implements Pending {
     void add(CasCall<?> call) {
         waiting.add(call, phase == Phase.PREPARING);
         long leftNanos =
-                call.track.deadlineNanos - coordinator.environment.clock().monotonicNanos();
+                call.track().deadlineNanos() - context.now();
         call.endsAt(
-                coordinator.environment.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), () -> expire(call)));
+                context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), () -> expire(call)));
         if (taken.isFreeTo(call)) {
             begin();
         }
@@ -148,18 +175,18 @@ final class CasProposer implements Pending {
             end();
             return;
         }
-        track = lead.track;
+        track = lead.track();
         if (isTheTurnOfOthers()) {
             return;
         }
         waiting.noteRivals();
-        ReplicaPlan placement = round.placement;
-        if (coordinator.plans.isOutdated(placement)) {
-            coordinator.counters.reroutes++;
-            placement = coordinator.plans.placement(key, placement.replicas);
+        ReplicaPlan placement = round.placement();
+        if (context.plans().isOutdated(placement)) {
+            context.counters().countReroute();
+            placement = context.plans().placement(key, placement.replicas());
         }
         waiting.roundBegins();
-        PreparedBallot lease = coordinator.leases.take(key, placement.epoch);
+        PreparedBallot lease = shared.leases().take(key, placement.epoch());
         isFollowUp = lease != null;
         if (lease == null && doubts.isEmpty() && taken.isSeenHere(placement, waiting)) {
             pause(CasTimer.LOCK_NANOS, this::begin);
@@ -168,10 +195,10 @@ final class CasProposer implements Pending {
         if (lease != null && doubts.isEmpty() && waiting.areNewTo(lease) && goesOn(lease, placement)) {
             return;
         }
-        ballot = coordinator.hybridClock.stamp();
+        ballot = context.hybridClock().stamp();
         if (nextRound(Phase.PREPARING, placement)) {
             List<Origin> named = waiting.named(doubts.calls());
-            send(new PeerRequest.Prepare(id, placement.epoch, deadlineNanos, key, ballot, doubts.since(), named));
+            send(new PeerRequest.Prepare(id, placement.epoch(), deadlineNanos, key, ballot, doubts.since(), named));
         }
     }
 
@@ -192,13 +219,13 @@ final class CasProposer implements Pending {
      */
     private boolean goesOn(PreparedBallot lease, ReplicaPlan placement) {
         Version next = lease.next();
-        long now = coordinator.environment.clock().wallMillis();
+        long now = context.wallMillis();
         if (next == null || now - next.wallMillis() > PreparedBallot.LONGEST_MILLIS) {
             return false;
         }
         ballot = next;
         waiting.allAreNew();
-        CasBatch batch = new CasBatch(coordinator, waiting, lease.cell(), ballot);
+        CasBatch batch = new CasBatch(context, waiting, lease.cell(), ballot);
         batch.applyAll();
         if (phase == Phase.ENDED) {
             return true;
@@ -206,23 +233,23 @@ final class CasProposer implements Pending {
         if (!batch.isChanged()) {
             return false;
         }
-        accept(batch.cell(), batch, batch.lineage(batch.cell(), true, round.promised), placement, true);
+        accept(batch.cell(), batch, batch.lineage(batch.cell(), true, round.promised()), placement, true);
         return true;
     }
 
     /** @return whether there are enough owners for it */
     private boolean nextRound(Phase phaseOfRound, ReplicaPlan placement) {
-        coordinator.calls.close(id);
+        context.calls().close(id);
         phase = phaseOfRound;
-        id = coordinator.calls.open(this);
+        id = context.calls().open(this);
         isPatienceShort = false;
         round = new CasRound(
-                coordinator, placement, phaseOfRound == Phase.ACCEPTING, coordinator.plans.alive(placement));
-        if (round.tally.isHopeless() && mayOwnersBeBack()) {
+                context, placement, phaseOfRound == Phase.ACCEPTING, context.plans().alive(placement));
+        if (round.tally().isHopeless() && mayOwnersBeBack()) {
             return false;
         }
         track.foundAway(placement, round.away());
-        if (round.tally.isHopeless()) {
+        if (round.tally().isHopeless()) {
             fail(round.unavailable());
             return false;
         }
@@ -235,13 +262,13 @@ final class CasProposer implements Pending {
         Timer again = round.whenOwnersMayBeBack(deadlineNanos, this::begin);
         if (again == null && !doubts.calls().isEmpty()) {
             // They alone can tell whether it has been done, however long they stay away.
-            again = coordinator.environment.timers().after(DOUBT_INTERVAL, this::begin);
+            again = context.timers().after(DOUBT_INTERVAL, this::begin);
         }
         if (again == null) {
             return false;
         }
         phase = Phase.PAUSED;
-        coordinator.calls.close(id);
+        context.calls().close(id);
         timer.set(again);
         proposal = null;
         return true;
@@ -266,13 +293,13 @@ final class CasProposer implements Pending {
     private void advance() {
         switch (phase) {
             case PREPARING, ACCEPTING -> {
-                if (round.tally.isMet()) {
+                if (round.tally().isMet()) {
                     if (phase == Phase.PREPARING) {
                         decide();
                     } else {
                         accepted();
                     }
-                } else if (round.tally.isHopeless() && !round.mayAllRefuse()) {
+                } else if (round.tally().isHopeless() && !round.mayAllRefuse()) {
                     giveUpRound();
                 } else if (round.greater() != null && !isPatienceShort) {
                     isPatienceShort = true;
@@ -284,7 +311,7 @@ final class CasProposer implements Pending {
     }
 
     private void giveUpRound() {
-        if (coordinator.plans.isOutdated(round.placement)) {
+        if (context.plans().isOutdated(round.placement())) {
             beginAnew(Reason.RING_CHANGE);
         } else if (round.greater() != null) {
             outbidBy(round.greater());
@@ -296,23 +323,23 @@ final class CasProposer implements Pending {
 
     /** Somebody else has come first; whoever tries again at once may only keep the other from it. */
     private void outbidBy(Version version) {
-        long tooFarAhead = coordinator.hybridClock.millisTooFarAhead(version);
+        long tooFarAhead = context.hybridClock().millisTooFarAhead(version);
         noteDoubt();
         if (tooFarAhead > 0) {
             fail(new Failure.ClockDrift(tooFarAhead, Effect.NONE));
             return;
         }
-        coordinator.hybridClock.observe(version);
-        coordinator.counters.changeConflicts++;
-        pause(timer.pauseNanos(round.beganNanos, deadlineNanos), () -> {
-            track.beginAgain(Reason.CONFLICT, round.placement);
+        context.hybridClock().observe(version);
+        context.counters().countChangeConflict();
+        pause(timer.pauseNanos(round.beganNanos(), deadlineNanos), () -> {
+            track.beginAgain(Reason.CONFLICT, round.placement());
             begin();
         });
     }
 
     private void pause(long nanos, Runnable then) {
         phase = Phase.PAUSED;
-        coordinator.calls.close(id);
+        context.calls().close(id);
         timer.after(nanos, then);
     }
 
@@ -328,7 +355,7 @@ final class CasProposer implements Pending {
 
     private void beginAnew(Reason why) {
         noteDoubt();
-        track.beginAgain(why, round.placement);
+        track.beginAgain(why, round.placement());
         begin();
     }
 
@@ -345,17 +372,17 @@ final class CasProposer implements Pending {
         if (isEndedByTime()) {
             return;
         }
-        Cell current = round.promised.greatest();
+        Cell current = round.promised().greatest();
         if (current != null && !ballot.isAfter(current.version())) {
             outbidBy(current.version());
             return;
         }
-        if (waiting.noteRivals() || waiting.noteKnown(round.promised, current)) {
+        if (waiting.noteRivals() || waiting.noteKnown(round.promised(), current)) {
             begin();
             return;
         }
-        CasBatch batch = new CasBatch(coordinator, waiting, current, ballot);
-        batch.recall(doubts, round.promised, round.timeout(Effect.UNKNOWN));
+        CasBatch batch = new CasBatch(context, waiting, current, ballot);
+        batch.recall(doubts, round.promised(), round.timeout(Effect.UNKNOWN));
         batch.applyAll();
         if (phase != Phase.PREPARING) {
             // Whoever was told of a failure may have been the last.
@@ -374,8 +401,8 @@ final class CasProposer implements Pending {
             accept(
                     cell,
                     batch,
-                    batch.lineage(cell, current == null || round.isSettled(current), round.promised),
-                    round.placement,
+                    batch.lineage(cell, current == null || round.isSettled(current), round.promised()),
+                    round.placement(),
                     false);
         }
     }
@@ -388,7 +415,7 @@ final class CasProposer implements Pending {
         List<Applied<?>> inTime = batch.operations().stream()
                 .filter(applied -> waiting.cameInTime(applied.call()))
                 .toList();
-        coordinator.leases.keepUnused(key, current, ballot, round.placement.epoch);
+        shared.leases().keepUnused(key, current, ballot, round.placement().epoch());
         done(inTime, current == null ? null : current.version(), Integer.bitCount(round.holdersOf(current)));
     }
 
@@ -396,37 +423,37 @@ final class CasProposer implements Pending {
 
     private void accept(Cell cell, CasBatch batch, List<Link> lineage, ReplicaPlan placement, boolean isInOneTrip) {
         Version next = (isFollowUp || batch.isToBeFollowed()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
-                ? coordinator.hybridClock.stamp()
+                ? context.hybridClock().stamp()
                 : null;
-        proposal = new CasProposal(cell, batch.operations(), isInOneTrip, next);
+        proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
         if (nextRound(Phase.ACCEPTING, placement)) {
-            send(new PeerRequest.Accept(id, placement.epoch, deadlineNanos, key, cell, lineage, next));
+            send(new PeerRequest.Accept(id, placement.epoch(), deadlineNanos, key, cell, lineage, next));
         }
     }
 
     private void accepted() {
-        CasProposal accepted = Objects.requireNonNull(proposal);
+        Proposal accepted = Objects.requireNonNull(proposal);
         if (round.leaveHints(id, track, accepted.cell())) {
             id = NONE;
         }
         doubts.clear();
         if (accepted.isInOneTrip()) {
-            coordinator.counters.changesInOneTrip++;
+            context.counters().countChangeInOneTrip();
         }
         boolean hadConflict = timer.changed();
         if (!hadConflict) {
-            coordinator.leases.keep(key, PreparedBallot.accepted(accepted, round.placement.epoch));
+            shared.leases().keep(key, new PreparedBallot(accepted.cell(), accepted.next(), round.placement().epoch(), true));
         }
-        done(accepted.operations(), accepted.cell().version(), Integer.bitCount(round.tally.acknowledged()));
+        done(accepted.operations(), accepted.cell().version(), Integer.bitCount(round.tally().acknowledged()));
     }
 
     private void done(List<Applied<?>> all, @Nullable Version version, int holders) {
-        coordinator.calls.close(id);
+        context.calls().close(id);
         timer.stop();
         phase = Phase.PAUSED;
         proposal = null;
         timer.roundsBeginAnew();
-        int required = round.tally.required();
+        int required = round.tally().required();
         all.forEach(applied -> applied.done(version, holders, required));
         if (phase != Phase.ENDED) {
             begin();
@@ -443,7 +470,7 @@ final class CasProposer implements Pending {
         if (phase == Phase.ACCEPTING && proposal != null) {
             CasDoubts.addChanging(proposal.operations(), doubtful);
         }
-        if (call.track == track) {
+        if (call.track() == track) {
             track.timedOut(Ask.PREPARE, Ask.ACCEPT);
         }
         waiting.fail(call, round.timeout(doubtful.contains(call) ? Effect.UNKNOWN : Effect.NONE));
@@ -457,9 +484,9 @@ final class CasProposer implements Pending {
      * answers, and the timer of a further round, may come before those; and whoever has gone on elsewhere must not be done then.
      */
     private boolean isEndedByTime() {
-        long now = coordinator.environment.clock().monotonicNanos();
+        long now = context.now();
         for (CasCall<?> call : waiting.all()) {
-            if (now - call.track.deadlineNanos >= 0) {
+            if (now - call.track().deadlineNanos() >= 0) {
                 expire(call);
             }
         }
@@ -470,16 +497,16 @@ final class CasProposer implements Pending {
     private void fail(Failure failure) {
         Set<CasCall<?>> doubtful = doubts.calls();
         List<CasCall<?>> all = waiting.all();
-        Failure unknown = Pending.withUnknownEffect(failure, round.timeout(Effect.UNKNOWN));
-        Failure none = Pending.withoutEffect(failure);
+        Failure unknown = QuorumFailures.withUnknownEffect(failure, round.timeout(Effect.UNKNOWN));
+        Failure none = QuorumFailures.withoutEffect(failure);
         end();
         all.forEach(call -> waiting.fail(call, doubtful.contains(call) ? unknown : none));
     }
 
     private void end() {
         phase = Phase.ENDED;
-        coordinator.calls.close(id);
-        coordinator.ended(this);
+        context.calls().close(id);
+        shared.onEnd().accept(key, this);
         waiting.clear();
         timer.stop();
     }
@@ -488,7 +515,7 @@ final class CasProposer implements Pending {
     public void ringChanged() {
         switch (phase) {
             case PREPARING, ACCEPTING -> {
-                if (coordinator.plans.isOutdated(round.placement)) {
+                if (context.plans().isOutdated(round.placement())) {
                     beginAnew(Reason.RING_CHANGE);
                 } else {
                     advance();

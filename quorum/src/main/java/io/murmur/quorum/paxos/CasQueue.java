@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
@@ -6,6 +6,9 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.replica.CasAcceptor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,15 +23,15 @@ final class CasQueue {
     /** Operations of one key that may wait for each other. */
     static final int MOST = 1024;
 
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final Deque<CasCall<?>> waiting = new ArrayDeque<>();
     /** Those that have come since the promises of now were asked for. */
     private final Set<CasCall<?>> late = new HashSet<>();
     /** Those of which owners were asked whether they have been done before, when they were asked for the promises of now, or need not be. */
     private final Set<CasCall<?>> askedAbout = new HashSet<>();
 
-    CasQueue(Coordinator coordinator) {
-        this.coordinator = coordinator;
+    CasQueue(CallContext context) {
+        this.context = context;
     }
 
     boolean isFull() {
@@ -70,7 +73,7 @@ final class CasQueue {
     /** Answers an operation that has failed. */
     void fail(CasCall<?> call, Failure failure) {
         if (!call.isAnswered() && failure.effect() == Effect.UNKNOWN) {
-            coordinator.counters.changesUnknown++;
+            context.counters().countUnknownChange();
         }
         call.fail(failure);
     }
@@ -103,10 +106,10 @@ final class CasQueue {
 
     /** Returns when nobody waits any more; now when nobody does. */
     long latestDeadlineNanos() {
-        long latest = coordinator.environment.clock().monotonicNanos();
+        long latest = context.now();
         for (CasCall<?> call : waiting) {
-            if (call.track.deadlineNanos - latest > 0) {
-                latest = call.track.deadlineNanos;
+            if (call.track().deadlineNanos() - latest > 0) {
+                latest = call.track().deadlineNanos();
             }
         }
         return latest;
@@ -118,12 +121,12 @@ final class CasQueue {
      * @return whether there are any that owners have not been asked about
      */
     boolean noteRivals() {
-        long now = coordinator.environment.clock().monotonicNanos();
+        long now = context.now();
         boolean isAnyNew = false;
         for (CasCall<?> call : waiting) {
             if (call.origin() != null
                     && !call.isRivalled()
-                    && now - call.track.startedNanos > PendingWrite.MIN_WAIT_NANOS) {
+                    && now - call.track().startedNanos() > CallTimes.MIN_WAIT_NANOS) {
                 call.mayHaveBeenDone();
                 isAnyNew = true;
             }
@@ -179,7 +182,7 @@ final class CasQueue {
 
     /**
      * Whether nobody has to be asked if the operations that wait have been done before, and the ballot promised ahead is
-     * {@link PreparedBallot#isFor for} them.
+     * {@link CasAcceptor#isFor for} them.
      */
     boolean areNewTo(PreparedBallot lease) {
         Version promised = lease.next();
@@ -189,7 +192,7 @@ final class CasQueue {
                     && promised != null
                     && (!lease.isPromisedAhead()
                             || origin.again()
-                            || !PreparedBallot.isFor(origin.version(), promised))) {
+                            || !CasAcceptor.isFor(origin.version(), promised))) {
                 return false;
             }
         }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.Timers.Timer;
@@ -8,6 +8,12 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ResponseTracker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CasRound {
 
-    final ReplicaPlan placement;
-    final ResponseTracker tally;
-    final long beganNanos;
+    private final ReplicaPlan placement;
+    private final ResponseTracker tally;
+    private final long beganNanos;
     /** What owners have said as they promised; nothing in the second phase. */
-    final PromisedCopies promised;
+    private final PromisedCopies promised;
 
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final QuorumRule requirement;
     private final boolean isAccepting;
     private final int alive;
@@ -40,28 +46,44 @@ final class CasRound {
      * @param isAccepting whether it is the second phase
      * @param alive the owners that are asked
      */
-    CasRound(Coordinator coordinator, ReplicaPlan placement, boolean isAccepting, int alive) {
-        this.coordinator = coordinator;
+    CasRound(CallContext context, ReplicaPlan placement, boolean isAccepting, int alive) {
+        this.context = context;
         this.placement = placement;
         this.requirement = placement.requirement(Level.SERIAL);
         this.tally = new ResponseTracker(placement, requirement, alive);
-        this.beganNanos = coordinator.environment.clock().monotonicNanos();
+        this.beganNanos = context.now();
         this.promised = new PromisedCopies(placement.size());
         this.isAccepting = isAccepting;
         this.alive = alive;
     }
 
+    ReplicaPlan placement() {
+        return placement;
+    }
+
+    ResponseTracker tally() {
+        return tally;
+    }
+
+    long beganNanos() {
+        return beganNanos;
+    }
+
+    PromisedCopies promised() {
+        return promised;
+    }
+
     void askOthers(TraceRecorder track, PeerRequest request) {
         for (int place = 0; place < placement.size(); place++) {
-            if (place != placement.self && (alive & (1 << place)) != 0) {
-                coordinator.requests.ask(track, placement, place, request, track.reason());
+            if (place != placement.self() && (alive & (1 << place)) != 0) {
+                context.requests().ask(track, placement, place, request, track.reason());
             }
         }
     }
 
     void askSelf(TraceRecorder track, PeerRequest request) {
-        if (placement.self >= 0) {
-            coordinator.requests.ask(track, placement, placement.self, request, track.reason());
+        if (placement.self() >= 0) {
+            context.requests().ask(track, placement, placement.self(), request, track.reason());
         }
     }
 
@@ -122,10 +144,10 @@ final class CasRound {
         if (reply.failure() instanceof Failure.StaleRing) {
             // It may have let the request through by the former ring, when that came twice.
             refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
-        } else if (Pending.mayBeTakenLater(reply.failure())) {
+        } else if (QuorumFailures.mayBeTakenLater(reply.failure())) {
             refusing |= bit;
         }
-        refusal = Pending.telling(refusal, reply.failure());
+        refusal = QuorumFailures.telling(refusal, reply.failure());
     }
 
     /** Returns the greatest version that owners have promised or hold instead; null when none is known. */
@@ -136,7 +158,7 @@ final class CasRound {
 
     /** Whether an owner has refused by a ring that has yet to come here. */
     boolean isRingYetToCome() {
-        return coordinator.plans.isYetToCome(refusedByEpoch);
+        return context.plans().isYetToCome(refusedByEpoch);
     }
 
     /** Whether all may refuse what is to be accepted. Then nothing is in doubt; and who has yet to answer mostly does so soon. */
@@ -145,7 +167,7 @@ final class CasRound {
                 && greater != null
                 && (alive & ~answered) != 0
                 && (answered & ~outbid) == 0
-                && !coordinator.plans.isOutdated(placement);
+                && !context.plans().isOutdated(placement);
     }
 
     /** Whether any owner may take what is to be accepted, be it later. */
@@ -155,7 +177,7 @@ final class CasRound {
 
     @Nullable
     Timer whenOwnersMayBeBack(long deadlineNanos, Runnable again) {
-        return coordinator.plans.whenOwnersMayBeBack(deadlineNanos, placement, alive, again);
+        return context.plans().whenOwnersMayBeBack(deadlineNanos, placement, alive, again);
     }
 
     int away() {
@@ -171,14 +193,14 @@ final class CasRound {
     boolean leaveHints(long id, TraceRecorder track, Cell cell) {
         int silent = alive & ~answered & ~own();
         if (silent != 0) {
-            coordinator.lateAcknowledgements.await(id, track, placement, cell, silent, null);
+            context.lateAcknowledgements().await(id, track, placement, cell, silent, null);
         }
-        coordinator.requests.hint(track, placement, (away() | refusing) & ~own(), cell);
+        context.requests().hint(track, placement, (away() | refusing) & ~own(), cell);
         return silent != 0;
     }
 
     private int own() {
-        return placement.self < 0 ? 0 : 1 << placement.self;
+        return placement.self() < 0 ? 0 : 1 << placement.self();
     }
 
     /** Returns the owners that hold just this, by what they have promised. */
@@ -197,8 +219,8 @@ final class CasRound {
      */
     boolean standsAsItIs(@Nullable Cell current) {
         return current == null
-                || (!coordinator.limits.hasExpiredJustNow(
-                                current, coordinator.environment.clock().wallMillis())
+                || (!context.limits().hasExpiredJustNow(
+                                current, context.wallMillis())
                         && isSettled(current));
     }
 

@@ -1,7 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Key;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -28,19 +30,21 @@ final class CasTimer {
     /** So often is looked whether a key that a change of several keys has taken has been given back. */
     static final long LOCK_NANOS = 2_000_000;
 
-    private final Coordinator coordinator;
+    private final CallContext context;
+    private final CasTurns turns;
     private final Key key;
     private int conflicts;
     private @Nullable Timer timer;
 
-    CasTimer(Coordinator coordinator, Key key) {
-        this.coordinator = coordinator;
+    CasTimer(CallContext context, CasTurns turns, Key key) {
+        this.context = context;
+        this.turns = turns;
         this.key = key;
     }
 
     /** Runs a task later, and nothing that was to run before. */
     void after(long nanos, Runnable task) {
-        set(coordinator.environment.timers().after(Duration.ofNanos(nanos), task));
+        set(context.timers().after(Duration.ofNanos(nanos), task));
     }
 
     /** Takes a timer in place of the one before. */
@@ -73,7 +77,7 @@ final class CasTimer {
     /** How long the key is still left to other coordinators; 0 when it is not, or when there is no time for that. */
     long othersNanos(long deadlineNanos) {
         long now = now();
-        long leftNanos = coordinator.turns.leftNanos(key, now);
+        long leftNanos = turns.leftNanos(key, now);
         return conflicts > 0 || leftNanos > CallTimes.shareOf(deadlineNanos - now, PAUSE_SHARE) ? 0 : leftNanos;
     }
 
@@ -85,15 +89,15 @@ final class CasTimer {
     long pauseNanos(long roundBeganNanos, long deadlineNanos) {
         long now = now();
         long tookNanos = Math.max(MIN_PAUSE_NANOS, now - roundBeganNanos);
-        coordinator.turns.conflict(key, tookNanos, now);
+        turns.conflict(key, tookNanos, now);
         int most = 1 << Math.min(conflicts++, MAX_PAUSE_DOUBLINGS);
-        long nanos = (long) (tookNanos * (1 + coordinator.environment.random().nextDouble() * most));
+        long nanos = (long) (tookNanos * (1 + context.environment().random().nextDouble() * most));
         return Math.min(nanos, Math.max(MIN_PAUSE_NANOS, CallTimes.shareOf(deadlineNanos - now, PAUSE_SHARE)));
     }
 
     /** Takes note that the key has been changed, and returns whether there was a conflict before. */
     boolean changed() {
-        coordinator.turns.changed(key, conflicts > 0, now());
+        turns.changed(key, conflicts > 0, now());
         return conflicts > 0;
     }
 
@@ -103,6 +107,6 @@ final class CasTimer {
     }
 
     private long now() {
-        return coordinator.environment.clock().monotonicNanos();
+        return context.now();
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.TaggedValue;
@@ -9,19 +9,19 @@ import io.murmur.kernel.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Value of a key that a {@link GroupChange} has taken: whose it is, and what the key held before. Until the change is decided on, nobody can say
+ * Value of a key that a multi-key transaction has taken: whose it is, and what the key held before. Until the change is decided on, nobody can say
  * what the key holds.
  *
  * @param group the change's version
  * @param former null when there was nothing
  */
-record GroupLock(Version group, Cell.@Nullable Live former) {
+public record GroupLock(Version group, Cell.@Nullable Live former) {
 
     /** It adds less than this to the former value. */
-    static final int MOST_ADDED_BYTES = 128;
+    public static final int MOST_ADDED_BYTES = 128;
 
     /** Returns the lock that is a key's value; null when it is none. */
-    static @Nullable GroupLock of(@Nullable Cell cell) {
+    public static @Nullable GroupLock of(@Nullable Cell cell) {
         if (!(cell instanceof Cell.Live live) || TaggedValue.kindOf(live.value()) != TaggedValue.Kind.LOCK) {
             return null;
         }
@@ -29,7 +29,7 @@ record GroupLock(Version group, Cell.@Nullable Live former) {
         return new GroupLock(CellCodec.readVersion(in), (Cell.Live) CellCodec.readOptionalCell(in));
     }
 
-    byte[] value() {
+    public byte[] value() {
         WireWriter out = begin(TaggedValue.Kind.LOCK);
         CellCodec.writeVersion(out, group);
         CellCodec.writeCell(out, former);
@@ -37,7 +37,7 @@ record GroupLock(Version group, Cell.@Nullable Live former) {
     }
 
     /** Begins a value that is no client's. */
-    static WireWriter begin(TaggedValue.Kind kind) {
+    public static WireWriter begin(TaggedValue.Kind kind) {
         WireWriter out = new WireWriter();
         for (byte one : TaggedValue.header(kind)) {
             out.writeByte(one);

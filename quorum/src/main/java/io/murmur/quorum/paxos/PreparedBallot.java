@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
@@ -21,27 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 record PreparedBallot(Cell cell, @Nullable Version next, long epoch, boolean isPromisedAhead) {
 
-    /** A majority has accepted the cell, and promised the next ballot, if any, with it. */
-    static PreparedBallot accepted(CasProposal proposal, long epoch) {
-        return new PreparedBallot(proposal.cell(), proposal.next(), epoch, true);
-    }
-
     /** For how long the next ballot is worth a try. */
     static final long LONGEST_MILLIS = 10_000;
 
-    /**
-     * By so much the name of an operation may be newer than the ballot it is done under. What is older than that can be no result of it; so the
-     * less this is, the fewer plain writes can have hidden one.
-     */
-    static final long MOST_BEHIND_MILLIS = 50;
-
     /** Larger cells are not kept, nor more than this together. */
     static final int MAX_BYTES = 16 << 20;
-
-    /** Returns whether a cell of this version, or one made of it, can be the result of an operation of this name. */
-    static boolean isFor(Version name, Version ballot) {
-        return ballot.wallMillis() >= name.wallMillis() - MOST_BEHIND_MILLIS;
-    }
 
     /** The keys changed last. Bounded; the one that has been kept longest makes room. */
     static final class Kept {

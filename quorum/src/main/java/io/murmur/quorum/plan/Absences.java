@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import io.murmur.kernel.ring.NodeId;
 import java.time.Duration;

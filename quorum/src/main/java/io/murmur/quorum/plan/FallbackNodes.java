@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.ring.Member;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * live one by the ring is taken, rather of the owner's region than of another, and within that rather of a zone in which nobody holds the
  * write. A level that counts regions is about them: there only a node of the owner's own region stands in.
  */
-final class FallbackNodes {
+public final class FallbackNodes {
 
     private final ReplicaPlan placement;
     private final boolean onlyOwnRegion;
@@ -25,7 +25,7 @@ final class FallbackNodes {
     /** All that were ever chosen: who has refused once is not asked again. */
     private final List<Member> tried = new ArrayList<>();
 
-    FallbackNodes(ReplicaPlan placement, Level level, Predicate<NodeId> isAlive) {
+    public FallbackNodes(ReplicaPlan placement, Level level, Predicate<NodeId> isAlive) {
         this.placement = placement;
         this.onlyOwnRegion = countsRegions(level);
         this.isAlive = isAlive;
@@ -44,8 +44,7 @@ final class FallbackNodes {
     }
 
     /** Chooses a stand-in for an owner, another one when it has had one before; null when nobody is left. */
-    @Nullable
-    NodeId choose(int place) {
+    public @Nullable NodeId choose(int place) {
         Member owner = placement.owner(place);
         Member best = null;
         int bestRank = Integer.MAX_VALUE;
@@ -76,7 +75,7 @@ final class FallbackNodes {
             if (place != absent
                     && chosen[place] == null
                     && isInZoneOf(candidate, placement.owner(place))
-                    && isAlive.test(placement.owners.get(place))) {
+                    && isAlive.test(placement.node(place))) {
                 return true;
             }
         }
@@ -88,13 +87,12 @@ final class FallbackNodes {
     }
 
     /** Who stands in for an owner, null when nobody does. */
-    @Nullable
-    NodeId of(int place) {
+    public @Nullable NodeId of(int place) {
         return chosen[place];
     }
 
     /** The place of the owner that a node stands in for, or -1. */
-    int placeOf(NodeId standIn) {
+    public int placeOf(NodeId standIn) {
         for (int place = 0; place < chosen.length; place++) {
             if (standIn.equals(chosen[place])) {
                 return place;

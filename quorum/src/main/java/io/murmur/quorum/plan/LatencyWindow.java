@@ -1,11 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 /**
  * Recent response times of one peer: an exponentially weighted mean for choosing among peers, and the 99th percentile for knowing when
  * to ask another. Samples fall into buckets that grow by a quarter; after every 1,000 samples all counts are halved, so that old ones
  * fade. Pure, but for being mutable.
  */
-final class LatencyWindow {
+public final class LatencyWindow {
 
     private static final int WINDOW = 1000;
     private static final int REFRESH = 64;
@@ -19,7 +19,7 @@ final class LatencyWindow {
     private long meanNanos;
     private long p99Nanos = UNKNOWN_P99_NANOS;
 
-    void record(long nanos) {
+    public void record(long nanos) {
         long sample = Math.max(0, nanos);
         meanNanos = meanNanos == 0 ? sample : meanNanos + (sample - meanNanos) / 16;
         counts[bucketOf(sample)]++;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import io.murmur.kernel.Level;
 
@@ -11,11 +11,11 @@ import io.murmur.kernel.Level;
  * @param inAll for each list, owners wherever they are
  * @param inRegion for each list, owners by the placement's regions
  */
-record QuorumRule(int[] inAll, int[][] inRegion) {
+public record QuorumRule(int[] inAll, int[][] inRegion) {
 
-    static QuorumRule of(Level level, ReplicaPlan placement) {
-        int lists = placement.lists.length;
-        QuorumRule requirement = new QuorumRule(new int[lists], new int[lists][placement.regionMasks.length]);
+    public static QuorumRule of(Level level, ReplicaPlan placement) {
+        int lists = placement.listCount();
+        QuorumRule requirement = new QuorumRule(new int[lists], new int[lists][placement.regionCount()]);
         for (int list = 0; list < lists; list++) {
             requirement.ask(level, placement, list);
         }
@@ -26,7 +26,7 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
         switch (level) {
             case Level.Count count -> inAll[list] = count.replicas();
             case Level.Named named -> {
-                int owners = placement.lists[list];
+                int owners = placement.list(list);
                 int size = Integer.bitCount(owners);
                 switch (named) {
                     // ANY is met by a hint as well, which is no owner's.
@@ -37,7 +37,7 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
                     case ALL -> inAll[list] = Math.max(1, size);
                     case LOCAL_ONE -> askLocally(list, 1);
                     case LOCAL_QUORUM ->
-                        askLocally(list, majority(Integer.bitCount(owners & placement.regionMasks[0])));
+                        askLocally(list, majority(Integer.bitCount(owners & placement.region(0))));
                     case EACH_QUORUM -> askEachRegion(list, owners, placement);
                 }
             }
@@ -55,8 +55,8 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
 
     private void askEachRegion(int list, int owners, ReplicaPlan placement) {
         int sum = 0;
-        for (int region = 0; region < placement.regionMasks.length; region++) {
-            int here = Integer.bitCount(owners & placement.regionMasks[region]);
+        for (int region = 0; region < placement.regionCount(); region++) {
+            int here = Integer.bitCount(owners & placement.region(region));
             inRegion[list][region] = here == 0 ? 0 : majority(here);
             sum += inRegion[list][region];
         }
@@ -64,7 +64,7 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
     }
 
     /** Whether these owners are enough. */
-    boolean isMetBy(int owners, ReplicaPlan placement) {
+    public boolean isMetBy(int owners, ReplicaPlan placement) {
         for (int list = 0; list < inAll.length; list++) {
             if (!isMetIn(list, owners, placement)) {
                 return false;
@@ -74,28 +74,28 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
     }
 
     /** Whether these are enough of the owners, whoever is yet to be one. */
-    boolean isMetByOwners(int owners, ReplicaPlan placement) {
+    public boolean isMetByOwners(int owners, ReplicaPlan placement) {
         return isMetIn(0, owners, placement);
     }
 
     /** As {@link #counted}, of the owners. */
-    int countedOwners(int owners, ReplicaPlan placement) {
+    public int countedOwners(int owners, ReplicaPlan placement) {
         return countedIn(0, owners, placement);
     }
 
     /** As {@link #required}, of the owners. */
-    int requiredOwners() {
+    public int requiredOwners() {
         return inAll[0];
     }
 
     private boolean isMetIn(int list, int owners, ReplicaPlan placement) {
-        int inList = owners & placement.lists[list];
+        int inList = owners & placement.list(list);
         if (Integer.bitCount(inList) < inAll[list]) {
             return false;
         }
         int[] wanted = inRegion[list];
         for (int region = 0; region < wanted.length; region++) {
-            if (Integer.bitCount(inList & placement.regionMasks[region]) < wanted[region]) {
+            if (Integer.bitCount(inList & placement.region(region)) < wanted[region]) {
                 return false;
             }
         }
@@ -106,12 +106,12 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
      * How many of these owners count towards the requirement: those in a region that nothing is asked of may not. Of two lists, in the one
      * that lacks more.
      */
-    int counted(int owners, ReplicaPlan placement) {
+    public int counted(int owners, ReplicaPlan placement) {
         return countedIn(lackingMost(owners, placement), owners, placement);
     }
 
     /** How many owners are required of the list that {@link #counted} speaks of. */
-    int required(int owners, ReplicaPlan placement) {
+    public int required(int owners, ReplicaPlan placement) {
         return inAll[lackingMost(owners, placement)];
     }
 
@@ -127,12 +127,12 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
     }
 
     private int countedIn(int list, int owners, ReplicaPlan placement) {
-        int inList = owners & placement.lists[list];
+        int inList = owners & placement.list(list);
         int[] wanted = inRegion[list];
         int bounded = 0;
         int sum = 0;
         for (int region = 0; region < wanted.length; region++) {
-            int here = Integer.bitCount(inList & placement.regionMasks[region]);
+            int here = Integer.bitCount(inList & placement.region(region));
             sum += wanted[region];
             bounded += Math.min(here, wanted[region]);
         }
@@ -140,7 +140,7 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
     }
 
     /** Whether a further owner would bring these closer to the requirement in some list. */
-    boolean gains(int owners, int place, ReplicaPlan placement) {
+    public boolean gains(int owners, int place, ReplicaPlan placement) {
         for (int list = 0; list < inAll.length; list++) {
             if (gainsIn(list, owners, place, placement)) {
                 return true;
@@ -172,7 +172,7 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
      *
      * @param nearest places in order of preference
      */
-    int nearest(int candidates, int[] nearest, ReplicaPlan placement) {
+    public int nearest(int candidates, int[] nearest, ReplicaPlan placement) {
         int chosen = 0;
         // While several lists lack owners, whoever is in all of them counts for all: mostly no more are asked than at
         // rest.
@@ -193,7 +193,7 @@ record QuorumRule(int[] inAll, int[][] inRegion) {
      * The fewest candidates, nearest first, that bring these owners closer by one in every list they do not suffice in; none when they
      * suffice or nobody would. At rest it is one, while a partition moves it may be two.
      */
-    int closer(int owners, int candidates, int[] nearest, ReplicaPlan placement) {
+    public int closer(int owners, int candidates, int[] nearest, ReplicaPlan placement) {
         for (int place : nearest) {
             if (isIn(candidates, place) && gainsWhereLacking(owners, place, placement)) {
                 return 1 << place;

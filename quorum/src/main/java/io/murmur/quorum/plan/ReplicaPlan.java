@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.ring.Member;
@@ -16,38 +16,38 @@ import org.jspecify.annotations.Nullable;
  * The owners of one partition by one ring, as a coordinator sees them: each owner is a place in the list, sets of owners are bit masks
  * over the places, and so are the regions.
  *
- * <p>While the partition moves, its next owners have places as well, and there are two {@link #lists}, in each of which a level must be
+ * <p>While the partition moves, its next owners have places as well, and there are two {@linkplain #list lists}, in each of which a level must be
  * met (joint consensus, see {@link io.murmur.kernel.ring.RingSteps}). Who stays an owner has one place and is in both.
  */
-final class ReplicaPlan {
+public final class ReplicaPlan {
 
     private static final int MAX_PLACES = 31;
 
-    final int partition;
+    private final int partition;
     /** Since when the partition has been as it is here; its requests carry it, and owners that see it otherwise do not serve them. */
-    final long epoch;
+    private final long epoch;
     /** Owners per region, as the cache asks. */
-    final int replicas;
+    private final int replicas;
 
     /** The owners in order of preference, and behind them those who are yet to be owners. */
-    final List<NodeId> owners;
+    private final List<NodeId> owners;
     /** The place of the coordinator itself, or -1. */
-    final int self;
+    private final int self;
     /** The owners, and the next owners where these are others. */
-    final int[] lists;
+    private final int[] lists;
     /** For each region, the places in it; the coordinator's own region first, be it empty. */
-    final int[] regionMasks;
+    private final int[] regionMasks;
     /** Places in the coordinator's own zone. */
-    final int zoneMask;
+    private final int zoneMask;
 
-    final Ring ring;
+    private final Ring ring;
     /** Who may stand in for owners, nearest first; found when it is first asked for. */
     private @Nullable List<Member> standIns;
 
     private final Map<Level.Named, QuorumRule> requirements;
 
     /** As a coordinator sees them that takes part in the ring, or never has. */
-    ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator) {
+    public ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator) {
         this(ring, partition, replicas, coordinator, ring.member(coordinator));
     }
 
@@ -120,20 +120,78 @@ final class ReplicaPlan {
         return mask;
     }
 
-    int size() {
+    public int partition() {
+        return partition;
+    }
+
+    public long epoch() {
+        return epoch;
+    }
+
+    public int replicas() {
+        return replicas;
+    }
+
+    public List<NodeId> owners() {
+        return owners;
+    }
+
+    public int self() {
+        return self;
+    }
+
+    public Ring ring() {
+        return ring;
+    }
+
+    /** Returns the node at a place. */
+    public NodeId node(int place) {
+        return owners.get(place);
+    }
+
+    /** Returns whether the partition is moving, so that a level must be met among both the current and the next owners. */
+    public boolean isJoint() {
+        return lists.length > 1;
+    }
+
+    /** Returns the number of owner lists: 2 if the plan {@linkplain #isJoint is joint}, otherwise 1. */
+    int listCount() {
+        return lists.length;
+    }
+
+    /** Returns the places in an owner list as a bit mask. List 0 has the current owners. */
+    public int list(int index) {
+        return lists[index];
+    }
+
+    int regionCount() {
+        return regionMasks.length;
+    }
+
+    /** Returns the places in a region as a bit mask. Region 0 is the coordinator's. */
+    int region(int index) {
+        return regionMasks[index];
+    }
+
+    /** Returns the places in the coordinator's zone as a bit mask. */
+    int localZone() {
+        return zoneMask;
+    }
+
+    public int size() {
         return owners.size();
     }
 
-    int all() {
+    public int all() {
         return (1 << owners.size()) - 1;
     }
 
     /** Returns this node's place as a set. For that it keeps no hint: what its own storage refused, a hint would not bring there. */
-    int own() {
+    public int own() {
         return self < 0 ? 0 : 1 << self;
     }
 
-    int placeOf(NodeId node) {
+    public int placeOf(NodeId node) {
         return owners.indexOf(node);
     }
 
@@ -155,7 +213,7 @@ final class ReplicaPlan {
     }
 
     /** What a level asks of these owners. */
-    QuorumRule requirement(Level level) {
+    public QuorumRule requirement(Level level) {
         if (!(level instanceof Level.Named named)) {
             return QuorumRule.of(level, this);
         }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
@@ -8,6 +8,7 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Owners of each partition by the ring of now, and what is known of how to reach them: who is alive, who has only just gone away, and how
  * long each takes to answer.
  */
-final class ReplicaPlans {
+public final class ReplicaPlans {
 
     /** One read in so many chooses its owners in turn instead of by latency. */
     private static final int PROBE_EVERY = 1 << 7;
@@ -44,18 +45,18 @@ final class ReplicaPlans {
 
     private record Owners(int replicas, List<NodeId> now, List<NodeId> next) {}
 
-    ReplicaPlans(QuorumEnvironment environment, Caches caches) {
+    public ReplicaPlans(QuorumEnvironment environment, Caches caches) {
         this.environment = environment;
         this.caches = caches;
     }
 
     /** The owners of a key by the current ring. */
-    ReplicaPlan placement(Key key, int replicas) {
+    public ReplicaPlan placement(Key key, int replicas) {
         return placement(key.slot(), replicas);
     }
 
     /** The owners of a slot by the current ring. */
-    ReplicaPlan placement(int slot, int replicas) {
+    public ReplicaPlan placement(int slot, int replicas) {
         Ring ring = environment.ring().current();
         if (!ring.equals(placed)) {
             placed = ring;
@@ -86,10 +87,10 @@ final class ReplicaPlans {
     }
 
     /** The places of a placement that are believed to be alive. */
-    int alive(ReplicaPlan placement) {
+    public int alive(ReplicaPlan placement) {
         int alive = 0;
         for (int place = 0; place < placement.size(); place++) {
-            if (place == placement.self || isAlive(placement.owners.get(place))) {
+            if (place == placement.self() || isAlive(placement.node(place))) {
                 alive |= 1 << place;
             }
         }
@@ -102,7 +103,7 @@ final class ReplicaPlans {
     private void noteAbsences(ReplicaPlan placement, int alive) {
         long now = environment.clock().monotonicNanos();
         for (int place = 0; place < placement.size(); place++) {
-            absences.found(placement.owners.get(place), (alive & (1 << place)) == 0, now);
+            absences.found(placement.node(place), (alive & (1 << place)) == 0, now);
         }
     }
 
@@ -112,23 +113,21 @@ final class ReplicaPlans {
      *
      * @return the timer, or null when the call is to be refused
      */
-    @Nullable
-    Timer whenOwnersMayBeBack(long deadlineNanos, ReplicaPlan placement, int alive, Runnable again) {
+    public @Nullable Timer whenOwnersMayBeBack(long deadlineNanos, ReplicaPlan placement, int alive, Runnable again) {
         long now = environment.clock().monotonicNanos();
         if (deadlineNanos - now <= 2 * LOOK_AGAIN.toNanos()) {
             return null;
         }
         for (int place = 0; place < placement.size(); place++) {
-            if ((alive & (1 << place)) == 0 && absences.isNew(placement.owners.get(place), now)) {
+            if ((alive & (1 << place)) == 0 && absences.isNew(placement.node(place), now)) {
                 return environment.timers().after(LOOK_AGAIN, again);
             }
         }
         return null;
     }
 
-    /** See {@link QuorumShard#lacking}. */
-    @Nullable
-    String lacking(int partition) {
+    /** See {@code QuorumShard.lacking}. */
+    public @Nullable String lacking(int partition) {
         for (CacheSettings cache : caches.all()) {
             ReplicaPlan placement = placement(environment.ring().current().firstSlot(partition), cache.replicas());
             int alive = alive(placement);
@@ -142,7 +141,7 @@ final class ReplicaPlans {
         return null;
     }
 
-    boolean isAlive(NodeId node) {
+    public boolean isAlive(NodeId node) {
         return node.equals(environment.self()) || environment.liveness().isAlive(node);
     }
 
@@ -150,7 +149,7 @@ final class ReplicaPlans {
      * Places in order of preference for reading: the own node, the own zone, the own region, and each by observed latency. Now and then
      * in turn instead, so that an owner that was slow is found again when it has recovered.
      */
-    int[] nearest(ReplicaPlan placement) {
+    public int[] nearest(ReplicaPlan placement) {
         rankings++;
         boolean probe = wasProbe();
         int[] places = new int[placement.size()];
@@ -170,35 +169,35 @@ final class ReplicaPlans {
     }
 
     /** Returns whether the last answer of {@link #nearest} was in turn, and not by distance. */
-    boolean wasProbe() {
+    public boolean wasProbe() {
         return rankings % PROBE_EVERY == 0;
     }
 
     private long distance(ReplicaPlan placement, int place, boolean probe) {
-        if (place == placement.self) {
+        if (place == placement.self()) {
             return -1;
         }
         int bit = 1 << place;
         if (probe) {
             return Math.floorMod(place + rankings / PROBE_EVERY, placement.size());
         }
-        long meanNanos = latency(placement.owners.get(place)).meanNanos();
+        long meanNanos = latency(placement.node(place)).meanNanos();
         // An owner that has stopped is no nearer than those of other zones.
-        boolean isInZone = (placement.zoneMask & bit) != 0 && meanNanos < LatencyWindow.UNKNOWN_P99_NANOS;
-        long ring = isInZone ? 0 : (placement.regionMasks[0] & bit) != 0 ? 1 : 2;
+        boolean isInZone = (placement.localZone() & bit) != 0 && meanNanos < LatencyWindow.UNKNOWN_P99_NANOS;
+        long ring = isInZone ? 0 : (placement.region(0) & bit) != 0 ? 1 : 2;
         return (ring << 50) + Math.min(meanNanos, (1L << 50) - 1);
     }
 
     /** Returns how long the owners at these places are waited for before another one is asked as well: as long as 99 of their 100 answers take. */
-    long hedgeDelayNanos(ReplicaPlan placement, int awaited) {
+    public long hedgeDelayNanos(ReplicaPlan placement, int awaited) {
         long delayNanos = 0;
         long bestNanos = Long.MAX_VALUE;
         for (int place = 0; place < placement.size(); place++) {
-            long p99Nanos = latency(placement.owners.get(place)).p99Nanos();
+            long p99Nanos = latency(placement.node(place)).p99Nanos();
             if ((awaited & (1 << place)) != 0) {
                 delayNanos = Math.max(delayNanos, p99Nanos);
             }
-            if (place != placement.self) {
+            if (place != placement.self()) {
                 bestNanos = Math.min(bestNanos, p99Nanos);
             }
         }
@@ -206,22 +205,22 @@ final class ReplicaPlans {
         return Math.min(delayNanos, Math.max(2 * bestNanos, LatencyWindow.UNKNOWN_P99_NANOS));
     }
 
-    LatencyWindow latency(NodeId owner) {
+    public LatencyWindow latency(NodeId owner) {
         return latencies.computeIfAbsent(owner, ignored -> new LatencyWindow());
     }
 
     /** Whether the partition has changed since a call was placed: its owners refuse it, or soon will. */
-    boolean isOutdated(ReplicaPlan placement) {
-        return environment.ring().current().since(placement.partition) != placement.epoch;
+    public boolean isOutdated(ReplicaPlan placement) {
+        return environment.ring().current().since(placement.partition()) != placement.epoch();
     }
 
     /** Whether a ring of this epoch, by which an owner has refused, has yet to come here: then a call can be routed again. */
-    boolean isYetToCome(long epoch) {
+    public boolean isYetToCome(long epoch) {
         return epoch > environment.ring().current().epoch();
     }
 
     /** Takes note of where this node stands in a newer ring. */
-    void ringChanged() {
+    public void ringChanged() {
         findSelf(environment.ring().current());
     }
 }

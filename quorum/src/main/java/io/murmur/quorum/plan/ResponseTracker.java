@@ -1,10 +1,10 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 /**
  * Count of owners towards a quorum rule: who has, who never will. Each owner counts once, however often its answer arrives. Pure, but for
  * being mutable.
  */
-final class ResponseTracker {
+public final class ResponseTracker {
 
     private final ReplicaPlan placement;
     private final QuorumRule requirement;
@@ -14,52 +14,52 @@ final class ResponseTracker {
     /**
      * @param possible the owners that may answer; the others are lost from the start
      */
-    ResponseTracker(ReplicaPlan placement, QuorumRule requirement, int possible) {
+    public ResponseTracker(ReplicaPlan placement, QuorumRule requirement, int possible) {
         this.placement = placement;
         this.requirement = requirement;
         this.lost = placement.all() & ~possible;
     }
 
-    void acknowledge(int place) {
+    public void acknowledge(int place) {
         acknowledged |= 1 << place;
         lost &= ~(1 << place);
     }
 
     /** This owner may answer with what was asked after all. */
-    void expect(int place) {
+    public void expect(int place) {
         lost &= ~(1 << place);
     }
 
     /** This owner will not answer with what was asked. Without effect once it has. */
-    void lose(int place) {
+    public void lose(int place) {
         lost |= (1 << place) & ~acknowledged;
     }
 
-    boolean isMet() {
+    public boolean isMet() {
         return requirement.isMetBy(acknowledged, placement);
     }
 
     /** Whether the requirement cannot be met any more, whoever may still answer. */
-    boolean isHopeless() {
+    public boolean isHopeless() {
         return !requirement.isMetBy(possible(), placement);
     }
 
     /** How many owners count towards the requirement so far. */
-    int counted() {
+    public int counted() {
         return requirement.counted(acknowledged, placement);
     }
 
     /** Of how many that {@link #counted} speaks. */
-    int required() {
+    public int required() {
         return requirement.required(acknowledged, placement);
     }
 
     /** The owners that have acknowledged or may yet. */
-    int possible() {
+    public int possible() {
         return placement.all() & ~lost;
     }
 
-    int acknowledged() {
+    public int acknowledged() {
         return acknowledged;
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 /** A token bucket that allows extra requests up to a share of the regular ones, with a little room for bursts. Pure, but for being mutable. */
 final class HedgeBudget {

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Level;
@@ -13,6 +13,12 @@ import io.murmur.kernel.message.SyncReply.Head;
 import io.murmur.kernel.message.SyncReply.HeadsAre;
 import io.murmur.kernel.message.SyncRequest;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,27 +35,27 @@ import org.jspecify.annotations.Nullable;
  * may hold what has been deleted since it was an owner before. Owners refuse whoever sees the partition otherwise; then, and when they are
  * too busy, all are asked again a little later, by the ring of then.
  */
-final class KeyLists {
+public final class KeyLists {
 
     private static final Duration PAUSE = Duration.ofMillis(20);
     /** After so long without an answer the owners that were not asked are asked as well. */
     private static final Duration HEDGE = Duration.ofMillis(250);
 
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
 
-    KeyLists(Coordinator coordinator, QuorumEnvironment environment, QuorumSettings settings) {
-        this.coordinator = coordinator;
-        this.environment = environment;
-        this.settings = settings;
+    public KeyLists(CallContext context) {
+        this.context = context;
+        this.environment = context.environment();
+        this.settings = context.settings();
     }
 
-    void list(KeysCall call, Consumer<KeysOutcome> then) {
+    public void list(KeysCall call, Consumer<KeysOutcome> then) {
         CacheSettings cache = settings.caches().get(call.cache());
         Level level = call.level() != null ? call.level() : cache == null ? Level.ONE : cache.readLevel();
         if (cache == null) {
-            then.accept(new KeysOutcome.Failed(Replica.unknownCache(call.cache())));
+            then.accept(new KeysOutcome.Failed(QuorumFailures.unknownCache(call.cache())));
         } else if (level.equals(Level.ANY)) {
             then.accept(
                     new KeysOutcome.Failed(new Failure.BadRequest("level ANY is for writes; read at ONE or above")));
@@ -102,7 +108,7 @@ final class KeyLists {
         }
 
         private void place() {
-            placement = coordinator.plans.placement(call.firstSlot(), cache.replicas());
+            placement = context.plans().placement(call.firstSlot(), cache.replicas());
             requirement = placement.requirement(level);
         }
 
@@ -112,10 +118,10 @@ final class KeyLists {
             pages.clear();
             asked = 0;
             refused = 0;
-            int alive = coordinator.plans.alive(placement) & placement.lists[0];
+            int alive = context.plans().alive(placement) & placement.list(0);
             if (!requirement.isMetByOwners(alive, placement)) {
                 forget();
-                next = coordinator.plans.whenOwnersMayBeBack(call.deadlineNanos(), placement, alive, this::begin);
+                next = context.plans().whenOwnersMayBeBack(call.deadlineNanos(), placement, alive, this::begin);
                 if (next == null) {
                     end(new KeysOutcome.Failed(new Failure.Unavailable(
                             requirement.countedOwners(alive, placement), requirement.requiredOwners())));
@@ -123,23 +129,23 @@ final class KeyLists {
                 return;
             }
             ask(
-                    placement.lists.length > 1
+                    placement.isJoint()
                             ? alive
-                            : requirement.nearest(alive, coordinator.plans.nearest(placement), placement));
+                            : requirement.nearest(alive, context.plans().nearest(placement), placement));
             next = environment.timers().after(HEDGE, this::askAll);
         }
 
         private void askAll() {
-            ask(coordinator.plans.alive(placement) & placement.lists[0] & ~asked);
+            ask(context.plans().alive(placement) & placement.list(0) & ~asked);
         }
 
         private void ask(int places) {
             asked |= places;
             SyncRequest.Heads request = new SyncRequest.Heads(
                     id,
-                    placement.epoch,
+                    placement.epoch(),
                     call.deadlineNanos(),
-                    placement.partition,
+                    placement.partition(),
                     cache.name(),
                     call.firstSlot(),
                     call.lastSlot(),
@@ -155,7 +161,7 @@ final class KeyLists {
             List<NodeId> nodes = new ArrayList<>();
             for (int place = 0; place < placement.size(); place++) {
                 if ((places & (1 << place)) != 0) {
-                    nodes.add(placement.owners.get(place));
+                    nodes.add(placement.node(place));
                 }
             }
             return nodes;
@@ -184,7 +190,7 @@ final class KeyLists {
                 return;
             }
             refusal = reply instanceof SyncReply.Refused refused
-                    ? Pending.telling(refusal, refused.failure())
+                    ? QuorumFailures.telling(refusal, refused.failure())
                     : new Failure.StorageFailed("an owner answered oddly", Failure.Effect.NONE);
             refused |= 1 << place;
             askAll();
@@ -196,8 +202,8 @@ final class KeyLists {
         /** What this node stamps from now on is above what it has listed: whoever deletes that need not do so twice. */
         private void observe(HeadsAre page) {
             for (Head head : page.heads()) {
-                if (coordinator.hybridClock.millisTooFarAhead(head.version()) <= 0) {
-                    coordinator.hybridClock.observe(head.version());
+                if (context.hybridClock().millisTooFarAhead(head.version()) <= 0) {
+                    context.hybridClock().observe(head.version());
                 }
             }
         }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.Failure;

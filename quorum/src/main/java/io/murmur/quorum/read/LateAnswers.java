@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
@@ -6,6 +6,10 @@ import io.murmur.kernel.data.Digest;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
+import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,24 +50,24 @@ final class LateAnswers implements Pending {
      * @param others further owners that are asked what they hold
      */
     void await(int others) {
-        call.coordinator.calls.await(id, this);
+        call.context().calls().await(id, this);
         deadline = call.atDeadline(this::expire);
         outstanding |= others;
-        for (int place = 0; place < call.placement.size(); place++) {
+        for (int place = 0; place < call.placement().size(); place++) {
             if ((others & (1 << place)) != 0) {
-                call.coordinator.requests.ask(call.track, call.placement, place, call.readDigest(id), Reason.SAMPLE);
+                call.context().requests().ask(call.track(), call.placement(), place, call.readDigest(id), Reason.SAMPLE);
             }
         }
     }
 
     @Override
     public TraceRecorder track() {
-        return call.track;
+        return call.track();
     }
 
     @Override
     public ReplicaPlan placement() {
-        return call.placement;
+        return call.placement();
     }
 
     @Override
@@ -114,9 +118,9 @@ final class LateAnswers implements Pending {
             repair(bit, known);
         } else if (digest == null || (known != null && digest.equals(Digest.of(known)))) {
             holders |= bit;
-        } else if (call.isSampled) {
+        } else if (call.isSampled()) {
             outstanding |= bit;
-            call.coordinator.requests.ask(call.track, call.placement, place, call.read(id), Reason.DISAGREEMENT);
+            call.context().requests().ask(call.track(), call.placement(), place, call.read(id), Reason.DISAGREEMENT);
         }
     }
 
@@ -130,19 +134,19 @@ final class LateAnswers implements Pending {
 
     private void repair(int stale, Cell cell) {
         holders |= stale;
-        if (call.isSampled) {
-            call.coordinator.counters.backgroundRepairs += Integer.bitCount(stale);
+        if (call.isSampled()) {
+            call.context().counters().countBackgroundRepairs(Integer.bitCount(stale));
         }
-        call.repair(stale, call.coordinator.calls.nextId(), cell, Reason.DISAGREEMENT);
+        call.repair(stale, call.context().calls().nextId(), cell, Reason.DISAGREEMENT);
     }
 
     private void expire() {
-        call.track.timedOut(Ask.CELL, Ask.DIGEST);
+        call.track().timedOut(Ask.CELL, Ask.DIGEST);
         end();
     }
 
     private void end() {
-        call.coordinator.calls.close(id);
+        call.context().calls().close(id);
         if (deadline != null) {
             deadline.cancel();
         }

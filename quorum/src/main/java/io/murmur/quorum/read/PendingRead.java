@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.Timers.Timer;
@@ -8,6 +8,14 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.paxos.CasCall;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +43,7 @@ final class PendingRead implements Pending {
     private static final int LOOKS_AT_SILENCE = 5;
 
     private final ReadCall call;
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final ReplicaPlan placement;
     private final QuorumRule requirement;
 
@@ -64,15 +72,15 @@ final class PendingRead implements Pending {
 
     PendingRead(ReadCall call) {
         this.call = call;
-        this.coordinator = call.coordinator;
-        this.placement = call.placement;
-        this.requirement = call.requirement;
+        this.context = call.context();
+        this.placement = call.placement();
+        this.requirement = call.requirement();
         this.answers = new ReadAnswers(placement.size());
     }
 
     @Override
     public TraceRecorder track() {
-        return call.track;
+        return call.track();
     }
 
     @Override
@@ -86,10 +94,8 @@ final class PendingRead implements Pending {
      */
     void startBehind(CasCall<?> before) {
         long leftNanos =
-                call.track.deadlineNanos - coordinator.environment.clock().monotonicNanos();
-        Timer patience = coordinator
-                .environment
-                .timers()
+                call.track().deadlineNanos() - context.now();
+        Timer patience = context.timers()
                 .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::startOnce);
         before.whenAnswered(() -> {
             patience.cancel();
@@ -105,27 +111,27 @@ final class PendingRead implements Pending {
 
     void start() {
         hasStarted = true;
-        int alive = coordinator.plans.alive(placement);
+        int alive = context.plans().alive(placement);
         lost = placement.all() & ~alive;
         if (!requirement.isMetBy(alive, placement)) {
-            if (coordinator.plans.whenOwnersMayBeBack(call.track.deadlineNanos, placement, alive, this::startAgain)
+            if (context.plans().whenOwnersMayBeBack(call.track().deadlineNanos(), placement, alive, this::startAgain)
                     != null) {
                 return;
             }
-            call.track.foundAway(placement, lost);
+            call.track().foundAway(placement, lost);
             fail(new Failure.Unavailable(
                     requirement.counted(alive, placement), requirement.required(alive, placement)));
             return;
         }
-        call.track.foundAway(placement, lost);
-        startedNanos = coordinator.environment.clock().monotonicNanos();
-        if (call.track.deadlineNanos - startedNanos <= 0) {
+        call.track().foundAway(placement, lost);
+        startedNanos = context.now();
+        if (call.track().deadlineNanos() - startedNanos <= 0) {
             fail(call.timeout(0));
             return;
         }
-        coordinator.hedgeBudget.earn();
-        id = coordinator.calls.open(this);
-        int targets = requirement.nearest(alive, call.nearest, placement);
+        call.hedgeBudget().earn();
+        id = context.calls().open(this);
+        int targets = call.nearestOf(alive);
         askedFirst = targets;
         int first = call.firstOf(targets);
         // The others' answers take a round trip, so they are asked before the nearest, which may be the own copy.
@@ -134,7 +140,7 @@ final class PendingRead implements Pending {
                 askDigest(place);
             }
         }
-        askCell(first, call.track.reason());
+        askCell(first, call.track().reason());
         if (!ended) {
             awaitOutcome();
             scheduleHedge();
@@ -142,24 +148,24 @@ final class PendingRead implements Pending {
     }
 
     /**
-     * Goes on with a read of a {@link ReadBatch}, which has found the own cell and has asked another owner under this id.
+     * Goes on with a read of a {@code ReadBatch}, which has found the own cell and has asked another owner under this id.
      *
      * @param isLate whether it is time to hedge
      */
     void goOn(long askedId, @Nullable Cell own, NodeId other, boolean isLate) {
         id = askedId;
-        startedNanos = call.track.startedNanos;
-        askedForCell = 1 << placement.self;
+        startedNanos = call.track().startedNanos();
+        askedForCell = 1 << placement.self();
         asked = askedForCell | 1 << placement.placeOf(other);
         askedFirst = asked;
-        lost = placement.all() & ~coordinator.plans.alive(placement) & ~asked;
-        call.track.readInBatch(other);
-        answers.add(placement.self, new PeerReply.ReadReply(id, placement.epoch, own, PeerReply.Standing.FORGOTTEN));
-        if (coordinator.plans.isOutdated(placement)) {
+        lost = placement.all() & ~context.plans().alive(placement) & ~asked;
+        call.track().readInBatch(other);
+        answers.add(placement.self(), new PeerReply.ReadReply(id, placement.epoch(), own, PeerReply.Standing.FORGOTTEN));
+        if (context.plans().isOutdated(placement)) {
             routeAgain();
             return;
         }
-        coordinator.calls.await(id, this);
+        context.calls().await(id, this);
         awaitOutcome();
         if (isLate) {
             hedge();
@@ -169,7 +175,7 @@ final class PendingRead implements Pending {
     }
 
     private void startAgain() {
-        if (coordinator.plans.isOutdated(placement)) {
+        if (context.plans().isOutdated(placement)) {
             routeAgain();
         } else {
             start();
@@ -179,7 +185,7 @@ final class PendingRead implements Pending {
     private void askCell(int place, Reason why) {
         asked |= 1 << place;
         askedForCell |= 1 << place;
-        coordinator.requests.ask(call.track, placement, place, call.read(id), why);
+        context.requests().ask(call.track(), placement, place, call.read(id), why);
     }
 
     private void askCells(int places, Reason why) {
@@ -192,15 +198,15 @@ final class PendingRead implements Pending {
 
     private void askDigest(int place) {
         asked |= 1 << place;
-        coordinator.requests.ask(call.track, placement, place, call.readDigest(id), call.track.reason());
+        context.requests().ask(call.track(), placement, place, call.readDigest(id), call.track().reason());
     }
 
     private void scheduleHedge() {
         if (call.replacements(asked | lost, answered()) == 0) {
             return;
         }
-        long delayNanos = coordinator.plans.hedgeDelayNanos(placement, asked & ~lost & ~answers.all());
-        hedge = coordinator.environment.timers().after(Duration.ofNanos(delayNanos), this::hedge);
+        long delayNanos = context.plans().hedgeDelayNanos(placement, asked & ~lost & ~answers.all());
+        hedge = context.timers().after(Duration.ofNanos(delayNanos), this::hedge);
     }
 
     private boolean isAwaited(int place) {
@@ -220,7 +226,7 @@ final class PendingRead implements Pending {
     }
 
     private long answersOf(int place) {
-        return coordinator.calls.answersOf(placement.owners.get(place));
+        return context.calls().answersOf(placement.node(place));
     }
 
     private void hedgeOnceThereIsBudget() {
@@ -235,20 +241,20 @@ final class PendingRead implements Pending {
         looks++;
         if (hasOneStopped()) {
             askCells(others, Reason.REPLACEMENT);
-        } else if (coordinator.hedgeBudget.spend(number)) {
-            coordinator.counters.hedges += number;
+        } else if (call.hedgeBudget().spend(number)) {
+            context.counters().countHedges(number);
             askCells(others, Reason.HEDGE);
         }
         if (!ended && call.replacements(asked | lost, answered()) != 0) {
             // Or the read would wait until its time is over for an owner that has stopped. What callers wait for earns
             // no hedges.
-            hedge = coordinator.environment.timers().after(HEDGE_AGAIN, this::hedgeOnceThereIsBudget);
+            hedge = context.timers().after(HEDGE_AGAIN, this::hedgeOnceThereIsBudget);
         }
     }
 
     /** Whether an owner that is awaited is away, or has answered nobody for a while. */
     private boolean hasOneStopped() {
-        int alive = coordinator.plans.alive(placement);
+        int alive = context.plans().alive(placement);
         for (int place = 0; place < placement.size(); place++) {
             boolean isSilent = looks > LOOKS_AT_SILENCE && answersOf(place) == answersBefore[place];
             if (isAwaited(place) && (isSilent || (alive & (1 << place)) == 0)) {
@@ -302,14 +308,14 @@ final class PendingRead implements Pending {
             refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
         }
         lost |= 1 << place;
-        refusal = Pending.telling(refusal, reply.failure());
+        refusal = QuorumFailures.telling(refusal, reply.failure());
         askCells(call.replacements(asked | lost, asked & ~lost), Reason.REPLACEMENT);
         advance();
     }
 
     @Override
     public void ringChanged() {
-        if (coordinator.plans.isOutdated(placement)) {
+        if (context.plans().isOutdated(placement)) {
             routeAgain();
         } else {
             advance();
@@ -326,11 +332,10 @@ final class PendingRead implements Pending {
     }
 
     private void noteLatency(int place) {
-        if (place != placement.self && answers.isSilent(place) && (askedFirst & (1 << place)) != 0) {
-            coordinator
-                    .plans
-                    .latency(placement.owners.get(place))
-                    .record(coordinator.environment.clock().monotonicNanos() - startedNanos);
+        if (place != placement.self() && answers.isSilent(place) && (askedFirst & (1 << place)) != 0) {
+            context.plans()
+                    .latency(placement.node(place))
+                    .record(context.now() - startedNanos);
         }
     }
 
@@ -354,9 +359,9 @@ final class PendingRead implements Pending {
         if (!isHopeless()) {
             return;
         }
-        if (coordinator.plans.isOutdated(placement)) {
+        if (context.plans().isOutdated(placement)) {
             routeAgain();
-        } else if (!coordinator.plans.isYetToCome(refusedByEpoch)) {
+        } else if (!context.plans().isYetToCome(refusedByEpoch)) {
             fail(refusal == null ? call.timeout(answered()) : refusal);
         }
     }
@@ -367,7 +372,7 @@ final class PendingRead implements Pending {
 
     private void routeAgain() {
         close();
-        coordinator.counters.reroutes++;
+        context.counters().countReroute();
         new PendingRead(call.again(Reason.RING_CHANGE)).start();
     }
 
@@ -382,7 +387,7 @@ final class PendingRead implements Pending {
         answers.compareWith(greatest);
         int equal = answers.equal() & answered;
         int older = answers.older() & answered;
-        if (call.track.level.equals(Level.SERIAL) ? !isInOrder(greatest, equal) : mayBeMissed(equal)) {
+        if (call.track().level().equals(Level.SERIAL) ? !isInOrder(greatest, equal) : mayBeMissed(equal)) {
             close();
             call.inOrder();
             return;
@@ -393,13 +398,13 @@ final class PendingRead implements Pending {
         }
         if (!disagreed) {
             disagreed = true;
-            coordinator.counters.digestMismatches++;
+            context.counters().countDigestMismatch();
         }
         if (requirement.isMetBy(equal | older, placement) && greatest != null) {
             close();
             int counting = call.isOrdered() ? equal & ~answers.unsettled() : equal;
             if (requirement.isMetBy(counting | older, placement)) {
-                coordinator.repairs.repair(new Disagreement(call, greatest, counting, older, lost, refusal));
+                call.repairAndAnswer(new Disagreement(call, greatest, counting, older, lost, refusal));
             } else {
                 call.inOrder();
             }
@@ -411,9 +416,9 @@ final class PendingRead implements Pending {
 
     /** Whether no atomic operation to come can miss what has been found, and nobody will see otherwise. */
     private boolean isInOrder(@Nullable Cell found, int holders) {
-        long now = coordinator.environment.clock().wallMillis();
+        long now = context.wallMillis();
         return requirement.isMetBy(holders & answers.settled(), placement)
-                && (found == null || !coordinator.limits.hasExpiredJustNow(found, now));
+                && (found == null || !context.limits().hasExpiredJustNow(found, now));
     }
 
     /**
@@ -435,12 +440,12 @@ final class PendingRead implements Pending {
         int outstanding = asked & ~lost & ~answered();
         close();
         if (cell != null) {
-            call.repair(older, coordinator.calls.nextId(), cell, Reason.DISAGREEMENT);
+            call.repair(older, context.calls().nextId(), cell, Reason.DISAGREEMENT);
         }
         call.answer(cell, holders);
-        int others = call.isSampled ? coordinator.plans.alive(placement) & ~asked : 0;
-        if (call.isUse) {
-            SharedUses.share(coordinator, call.track.key, cell, placement, asked | others);
+        int others = call.isSampled() ? context.plans().alive(placement) & ~asked : 0;
+        if (call.isUse()) {
+            context.accessListener().onReplicasRead(call.track().key(), cell, placement, asked | others);
         }
         if ((outstanding | others) != 0) {
             new LateAnswers(call, id, cell, holders | older, outstanding).await(others);
@@ -448,7 +453,7 @@ final class PendingRead implements Pending {
     }
 
     private void awaitOutcome() {
-        deadline = coordinator.times.awaitOutcome(call.track, this::askAgain, this::expire);
+        deadline = context.times().awaitOutcome(call.track(), this::askAgain, this::expire);
     }
 
     /** Those who have not answered, under the same id, and those who are back. */
@@ -458,7 +463,7 @@ final class PendingRead implements Pending {
         }
         awaitOutcome();
         // Who was away or has refused may answer now.
-        lost &= ~coordinator.plans.alive(placement);
+        lost &= ~context.plans().alive(placement);
         for (int place = 0; place < placement.size() && !ended; place++) {
             if (isAwaited(place) && (askedForCell & (1 << place)) != 0) {
                 askCell(place, Reason.REPLACEMENT);
@@ -474,7 +479,7 @@ final class PendingRead implements Pending {
     private void expire() {
         if (!ended) {
             noteSilence();
-            call.track.timedOut(Ask.CELL, Ask.DIGEST);
+            call.track().timedOut(Ask.CELL, Ask.DIGEST);
             fail(refusal != null && isHopeless() ? refusal : call.timeout(answered()));
         }
     }
@@ -486,7 +491,7 @@ final class PendingRead implements Pending {
 
     private void close() {
         ended = true;
-        coordinator.calls.close(id);
+        context.calls().close(id);
         if (deadline != null) {
             deadline.cancel();
         }

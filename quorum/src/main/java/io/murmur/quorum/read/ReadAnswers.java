@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Digest;

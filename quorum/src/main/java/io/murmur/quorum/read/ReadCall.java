@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.Timers.Timer;
@@ -10,6 +10,14 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Reason;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.paxos.CasCall;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,27 +28,67 @@ final class ReadCall {
     private static final ChangeFunction<Optional<Cell.Live>> READING =
             (current, now) -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(current));
 
-    final Coordinator coordinator;
-    final TraceRecorder track;
-    final ReplicaPlan placement;
-    final QuorumRule requirement;
+    private final ReadContext shared;
+    private final CallContext context;
+    private final TraceRecorder track;
+    private final ReplicaPlan placement;
+    private final QuorumRule requirement;
 
     /** Places in the order of preference. */
-    final int[] nearest;
+    private final int[] nearest;
 
     /** Whether all owners are compared once it has been answered. */
-    final boolean isSampled;
+    private final boolean isSampled;
     /** See {@link io.murmur.kernel.message.ClientRequest.GetAll#isUse}. */
-    final boolean isUse;
+    private final boolean isUse;
 
-    ReadCall(Coordinator coordinator, TraceRecorder track, ReplicaPlan placement, boolean isSampled, boolean isUse) {
-        this.coordinator = coordinator;
+    ReadCall(ReadContext shared, TraceRecorder track, ReplicaPlan placement, boolean isSampled, boolean isUse) {
+        this.shared = shared;
+        this.context = shared.context();
         this.track = track;
         this.placement = placement;
-        this.requirement = placement.requirement(track.level);
-        this.nearest = coordinator.plans.nearest(placement);
+        this.requirement = placement.requirement(track.level());
+        this.nearest = context.plans().nearest(placement);
         this.isSampled = isSampled;
         this.isUse = isUse;
+    }
+
+    TraceRecorder track() {
+        return track;
+    }
+
+    ReplicaPlan placement() {
+        return placement;
+    }
+
+    boolean isSampled() {
+        return isSampled;
+    }
+
+    boolean isUse() {
+        return isUse;
+    }
+
+    CallContext context() {
+        return context;
+    }
+
+    QuorumRule requirement() {
+        return requirement;
+    }
+
+    HedgeBudget hedgeBudget() {
+        return shared.hedgeBudget();
+    }
+
+    /** Returns the nearest of the {@code alive} replicas that together meet the level, as a bit mask. */
+    int nearestOf(int alive) {
+        return requirement.nearest(alive, nearest, placement);
+    }
+
+    /** Repairs the stale replicas that this read has found, and then answers the read. */
+    void repairAndAnswer(Disagreement found) {
+        shared.repairs().repair(found);
     }
 
     /** Some of the reads that ask one owner alone, and so find nothing out, are followed by a comparison of all owners. */
@@ -52,9 +100,9 @@ final class ReadCall {
 
     /** The same call from the beginning, by the ring that is current now. */
     ReadCall again(Reason why) {
-        ReplicaPlan now = coordinator.plans.placement(track.key, placement.replicas);
+        ReplicaPlan now = context.plans().placement(track.key(), placement.replicas());
         track.beginAgain(why, now);
-        return new ReadCall(coordinator, track, now, isSampled, isUse);
+        return new ReadCall(shared, track, now, isSampled, isUse);
     }
 
     /**
@@ -79,21 +127,21 @@ final class ReadCall {
     }
 
     PeerRequest.Read read(long id) {
-        return new PeerRequest.Read(id, placement.epoch, track.deadlineNanos, track.key, isUse);
+        return new PeerRequest.Read(id, placement.epoch(), track.deadlineNanos(), track.key(), isUse);
     }
 
     PeerRequest.ReadDigest readDigest(long id) {
-        return new PeerRequest.ReadDigest(id, placement.epoch, track.deadlineNanos, track.key, isUse);
+        return new PeerRequest.ReadDigest(id, placement.epoch(), track.deadlineNanos(), track.key(), isUse);
     }
 
     Timer atDeadline(Runnable task) {
-        long leftNanos = track.deadlineNanos - coordinator.environment.clock().monotonicNanos();
-        return coordinator.environment.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), task);
+        long leftNanos = track.deadlineNanos() - context.now();
+        return context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), task);
     }
 
     /** Merges a cell into the stale owners' copies. */
     void repair(int stale, long id, Cell cell, Reason why) {
-        coordinator.requests.repair(track, placement, stale, id, cell, why);
+        context.requests().repair(track, placement, stale, id, cell, why);
     }
 
     /** @param owners those that have answered */
@@ -104,27 +152,27 @@ final class ReadCall {
 
     /** @param holders owners that hold the cell */
     void answer(@Nullable Cell cell, int holders) {
-        Cell.Live visible = Cell.visible(cell, coordinator.environment.clock().wallMillis());
+        Cell.Live visible = Cell.visible(cell, context.wallMillis());
         if (visible == null && isUse) {
-            coordinator.counters.missed(track.key, cell);
+            context.accessListener().onMiss(track.key(), cell);
         }
         GroupLock lock = GroupLock.of(visible);
-        if (lock != null && !asksOneAlone(track.level)) {
+        if (lock != null && !asksOneAlone(track.level())) {
             inOrder();
             return;
         }
         if (lock != null) {
             // It may be what was there before, as whatever one owner answers.
-            coordinator.groups.settle(track.key, lock);
+            shared.atomics().lockFound(track.key(), lock);
             visible =
-                    Cell.visible(lock.former(), coordinator.environment.clock().wallMillis());
+                    Cell.visible(lock.former(), context.wallMillis());
         }
         end(new Value(visible, cell == null ? null : cell.version(), Integer.bitCount(holders)));
     }
 
     private void end(Value value) {
         if (isUse) {
-            coordinator.counters.read(track.key, value.cell() != null);
+            context.countRead(track.key(), value.cell() != null);
         }
         track.end(value);
     }
@@ -134,7 +182,7 @@ final class ReadCall {
      * EACH_QUORUM, which promise more than an operation's majority sees: what was written at a lower level.
      */
     boolean isOrdered() {
-        return track.level instanceof Level.Named named
+        return track.level() instanceof Level.Named named
                 && switch (named) {
                     case QUORUM, SERIAL -> true;
                     case ANY, ONE, TWO, THREE, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM -> false;
@@ -144,7 +192,7 @@ final class ReadCall {
     /** Reads as an atomic operation that changes nothing: an atomic operation under way may miss what has been found. */
     void inOrder() {
         track.beginAgain(Reason.CONFLICT, placement);
-        coordinator.change(
+        shared.atomics().change(
                 track,
                 placement,
                 READING,
@@ -164,7 +212,7 @@ final class ReadCall {
 
     /** A failed read has no effect, whatever became of a repair. */
     void fail(Failure failure) {
-        coordinator.counters.readsFailed++;
-        track.end(new Failed(Pending.withoutEffect(failure)));
+        context.counters().countFailedRead();
+        track.end(new Failed(QuorumFailures.withoutEffect(failure)));
     }
 }

@@ -1,17 +1,28 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
+import io.murmur.kernel.Level;
 import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ResponseTracker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -38,8 +49,8 @@ final class ReadRepair implements Pending {
     /** The read that it began with: its track notes who is asked. */
     private final ReadCall call;
 
-    private final ReadRepairs repairs;
-    private final Coordinator coordinator;
+    private final Registry repairs;
+    private final CallContext context;
     private final Cell merged;
     private final ResponseTracker tally;
     private final long id;
@@ -69,55 +80,53 @@ final class ReadRepair implements Pending {
         private Waiting(Disagreement found) {
             this.found = found;
             this.deadline =
-                    coordinator.times.awaitOutcome(found.call().track, () -> readAnew(this), () -> expire(this));
+                    context.times().awaitOutcome(found.call().track(), () -> readAnew(this), () -> expire(this));
         }
     }
 
-    ReadRepair(ReadRepairs repairs, Disagreement first) {
+    ReadRepair(Registry repairs, Disagreement first) {
         this.repairs = repairs;
         this.call = first.call();
-        this.coordinator = call.coordinator;
+        this.context = call.context();
         this.merged = first.cell();
         this.lost = first.lost();
         this.refusal = first.refusal();
-        this.tally = new ResponseTracker(call.placement, call.requirement, call.placement.all() & ~lost);
-        this.id = coordinator.calls.nextId();
-        this.startedNanos = coordinator.environment.clock().monotonicNanos();
+        this.tally = new ResponseTracker(call.placement(), call.requirement(), call.placement().all() & ~lost);
+        this.id = context.calls().nextId();
+        this.startedNanos = context.now();
     }
 
     @Override
     public TraceRecorder track() {
-        return call.track;
+        return call.track();
     }
 
     @Override
     public ReplicaPlan placement() {
-        return call.placement;
+        return call.placement();
     }
 
     void start(Disagreement first) {
-        coordinator.calls.await(id, this);
+        context.calls().await(id, this);
         answerTo(first);
     }
 
     /** Unless it is of another ring, or takes so long that it may never end. */
     boolean mayBeJoinedBy(Disagreement found) {
-        return found.call().placement.epoch == call.placement.epoch
-                && coordinator.environment.clock().monotonicNanos() - startedNanos < repairs.patienceNanos;
+        return found.call().placement().epoch() == call.placement().epoch()
+                && context.now() - startedNanos < repairs.patienceNanos;
     }
 
     void write(Disagreement found) {
         if (Cell.compare(found.cell(), merged) <= 0) {
-            coordinator.counters.repairsShared++;
+            context.counters().countSharedRepair();
             answerTo(found);
             return;
         }
         next.add(new Waiting(found));
         if (patience == null) {
-            long usedNanos = coordinator.environment.clock().monotonicNanos() - startedNanos;
-            patience = coordinator
-                    .environment
-                    .timers()
+            long usedNanos = context.now() - startedNanos;
+            patience = context.timers()
                     .after(Duration.ofNanos(Math.max(0, repairs.patienceNanos - usedNanos)), this::losePatience);
         }
     }
@@ -138,7 +147,7 @@ final class ReadRepair implements Pending {
 
     private void hold(int holders) {
         toldToHold |= holders;
-        for (int place = 0; place < call.placement.size(); place++) {
+        for (int place = 0; place < call.placement().size(); place++) {
             if ((holders & (1 << place)) != 0) {
                 tally.acknowledge(place);
             }
@@ -147,7 +156,7 @@ final class ReadRepair implements Pending {
 
     private void expectOf(int owners) {
         lost &= ~owners;
-        for (int place = 0; place < call.placement.size(); place++) {
+        for (int place = 0; place < call.placement().size(); place++) {
             if ((owners & (1 << place)) != 0) {
                 tally.expect(place);
             }
@@ -157,12 +166,12 @@ final class ReadRepair implements Pending {
     private void send(int stale, Reason why) {
         toldToHold |= stale;
         // Not until the first read's deadline: others may wait for longer.
-        coordinator.requests.repair(
-                call.track,
-                call.placement,
+        context.requests().repair(
+                call.track(),
+                call.placement(),
                 stale,
                 new PeerRequest.Write(
-                        id, call.placement.epoch, startedNanos + repairs.longestNanos, call.track.key, merged),
+                        id, call.placement().epoch(), startedNanos + repairs.longestNanos, call.track().key(), merged),
                 why);
     }
 
@@ -209,13 +218,13 @@ final class ReadRepair implements Pending {
         }
         lost |= bit;
         tally.lose(place);
-        refusal = Pending.telling(refusal, reply.failure());
+        refusal = QuorumFailures.telling(refusal, reply.failure());
         send(call.replacements(toldToHold | lost, toldToHold & ~lost), Reason.REPLACEMENT);
     }
 
     @Override
     public void ringChanged() {
-        if (coordinator.plans.isOutdated(call.placement)) {
+        if (context.plans().isOutdated(call.placement())) {
             end(ReadRepair::readAgain);
         } else {
             advance();
@@ -223,7 +232,7 @@ final class ReadRepair implements Pending {
     }
 
     private static void readAgain(ReadCall call) {
-        call.coordinator.counters.reroutes++;
+        call.context().counters().countReroute();
         new PendingRead(call.again(Reason.RING_CHANGE)).start();
     }
 
@@ -235,9 +244,9 @@ final class ReadRepair implements Pending {
             int holders = tally.acknowledged();
             end(read -> read.answer(merged, holders));
         } else if (tally.isHopeless()) {
-            if (coordinator.plans.isOutdated(call.placement)) {
+            if (context.plans().isOutdated(call.placement())) {
                 end(ReadRepair::readAgain);
-            } else if (!coordinator.plans.isYetToCome(refusedByEpoch)) {
+            } else if (!context.plans().isYetToCome(refusedByEpoch)) {
                 end(read -> read.fail(failure(read)));
             }
         }
@@ -260,7 +269,7 @@ final class ReadRepair implements Pending {
     private void expire(Waiting read) {
         leave(read);
         ReadCall late = read.found.call();
-        late.track.timedOut(Ask.REPAIR);
+        late.track().timedOut(Ask.REPAIR);
         late.fail(failure(late));
     }
 
@@ -276,7 +285,7 @@ final class ReadRepair implements Pending {
 
     private void end(Consumer<ReadCall> answer) {
         ended = true;
-        coordinator.calls.close(id);
+        context.calls().close(id);
         repairs.close(this, call);
         if (patience != null) {
             patience.cancel();
@@ -290,7 +299,7 @@ final class ReadRepair implements Pending {
         taken(next)
                 .sorted(Comparator.comparing(Disagreement::cell, Cell::compare).reversed())
                 .forEach(found -> {
-                    if (coordinator.plans.isOutdated(call.placement)) {
+                    if (context.plans().isOutdated(call.placement())) {
                         readAgain(found.call());
                     } else {
                         repairs.repair(found);
@@ -303,5 +312,52 @@ final class ReadRepair implements Pending {
         from.clear();
         taken.forEach(waiting -> waiting.deadline.cancel());
         return taken.stream().map(waiting -> waiting.found);
+    }
+
+    /**
+     * The blocking repairs that a shard has in flight. Reads of one key at one level share a repair, and reads that found a
+     * greater cell wait together for the next one. So the cost of repairing a hot key does not grow with its reads.
+     */
+    static final class Registry {
+
+        /** For how long others may join a repair, as a share of the longest read: one that is stuck must not keep them all. */
+        private static final int PATIENCE_SHARE = 16;
+
+        /** At another level other owners may have to hold it. */
+        private record Subject(Key key, Level level) {}
+
+        private final Map<Subject, ReadRepair> underway = new HashMap<>();
+
+        /** How long owners are to try: until no read can be waiting that began before the repair. */
+        private final long longestNanos;
+
+        private final long patienceNanos;
+
+        Registry(long longestNanos) {
+            this.longestNanos = longestNanos;
+            this.patienceNanos = CallTimes.shareOf(longestNanos, PATIENCE_SHARE);
+        }
+
+        /** Has as many owners as the level needs hold what was found, and answers the read. */
+        void repair(Disagreement found) {
+            Subject subject = subject(found.call());
+            ReadRepair former = underway.get(subject);
+            if (former != null && former.mayBeJoinedBy(found)) {
+                former.write(found);
+            } else {
+                ReadRepair first = new ReadRepair(this, found);
+                underway.put(subject, first);
+                first.start(found);
+            }
+        }
+
+        /** Whoever comes now does not join it any more. */
+        void close(ReadRepair repair, ReadCall call) {
+            underway.remove(subject(call), repair);
+        }
+
+        private static Subject subject(ReadCall call) {
+            return new Subject(call.track().key(), call.track().level());
+        }
     }
 }

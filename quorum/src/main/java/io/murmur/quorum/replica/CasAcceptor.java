@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import io.murmur.kernel.Promises;
 import io.murmur.kernel.Storage;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * What is forgotten, by a restart or for want of room, is made up for by the <i>floor</i> of each slot: a timestamp up to which everything
  * counts as promised, and nothing as settled. It is the greatest timestamp that may have been promised, which the storage keeps.
  */
-final class CasAcceptor implements Promises {
+public final class CasAcceptor implements Promises {
 
     static final int MAX_KEYS = 1 << 16;
     /** Of their keys. */
@@ -51,7 +51,13 @@ final class CasAcceptor implements Promises {
     static final int MAX_NAMES = 1 << 16;
 
     /** What somebody may have to pass on who makes a cell of one that not all may know. */
-    static final int FEW_LINKS = 4;
+    public static final int FEW_LINKS = 4;
+
+    /**
+     * By so much the name of an operation may be newer than the ballot it is done under. What is older than that can be no result of it; so the
+     * less this is, the fewer plain writes can have hidden one.
+     */
+    static final long MOST_BEHIND_MILLIS = 50;
 
     private final HybridClock clock;
     private final Storage storage;
@@ -411,11 +417,16 @@ final class CasAcceptor implements Promises {
         }
     }
 
+    /** Returns whether a cell of this version, or one made of it, can be the result of an operation of this name. */
+    public static boolean isFor(Version name, Version ballot) {
+        return ballot.wallMillis() >= name.wallMillis() - MOST_BEHIND_MILLIS;
+    }
+
     private void recall(Key key, Version cell, Origin operation, List<PeerReply.Done> done, List<Version> forgotten) {
         Map<Version, Known> lineage = lineages.get(key);
         Version name = operation.version();
         Version at = cell;
-        while (at != null && PreparedBallot.isFor(name, at)) {
+        while (at != null && isFor(name, at)) {
             Known known = lineage == null ? null : lineage.get(at);
             if (known == null) {
                 forgotten.add(name);

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import io.murmur.kernel.CellObserver;
 import io.murmur.kernel.Storage;
@@ -11,12 +11,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pause in which a shard's replica stores no {@link GroupDecision}, so that a backup has each change of several keys wholly or not at all. Requests with a
+ * Pause in which a shard's replica stores no {@code GroupDecision}, so that a backup has each change of several keys wholly or not at all. Requests with a
  * decision wait, as if the network were slow; all other requests are served. On the shard's thread.
  *
  * <p>All nodes of a backup pause before the first one makes its snapshot, and until the last one has made it. Every majority of owners has one of these nodes.
  * So a change that takes effect before the last snapshot was decided before the first one, and the backup has its locks and its decision, or what came of them.
- * Of any other change the backup has locks at most, and {@link SavedValue} finds the former values in them.
+ * Of any other change the backup has locks at most, and {@code SavedValue} finds the former values in them.
  */
 public final class DecisionPause implements CellObserver {
 

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import io.murmur.kernel.Network;
 import io.murmur.kernel.data.Key;
@@ -7,13 +7,15 @@ import io.murmur.kernel.message.DigestsCompared;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An owner's side of a {@link ReadBatch}: the {@link Replica} serves each read as if it had come alone, and the replies that say what was expected become one bit each. */
-final class DigestComparison implements Consumer<PeerReply> {
+/** An owner's side of a {@code ReadBatch}: the {@link Replica} serves each read as if it had come alone, and the replies that say what was expected become one bit each. */
+public final class DigestComparison implements Consumer<PeerReply> {
 
     private final Network network;
     private final NodeId coordinator;
@@ -32,7 +34,7 @@ final class DigestComparison implements Consumer<PeerReply> {
     }
 
     /** Answers those reads whose keys are this shard's. */
-    static void answer(
+    public static void answer(
             QuorumEnvironment environment,
             QuorumSettings settings,
             Replica replica,

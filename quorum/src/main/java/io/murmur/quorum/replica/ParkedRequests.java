@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import io.murmur.kernel.Timers;
 import io.murmur.kernel.Timers.Timer;
@@ -6,6 +6,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.common.QuorumCounters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +48,7 @@ final class ParkedRequests {
         if (kept.size() >= MAX_REQUESTS || bytes + size > MAX_BYTES) {
             return false;
         }
-        counters.parkedRequests++;
+        counters.countParkedRequest();
         long ticket = ++lastTicket;
         Timer deadline = timers.after(Duration.ofNanos(leftNanos), () -> expire(ticket));
         kept.put(ticket, new Kept(waiting, deadline));
@@ -59,7 +60,7 @@ final class ParkedRequests {
         Kept late = kept.remove(ticket);
         if (late != null) {
             bytes -= bytes(late.waiting().request());
-            counters.expiredRequests++;
+            counters.countExpiredRequest();
         }
     }
 

@@ -1,9 +1,10 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Durability;
 import io.murmur.kernel.Hints;
+import io.murmur.kernel.Promises;
 import io.murmur.kernel.RingSource;
 import io.murmur.kernel.Storage;
 import io.murmur.kernel.Storage.PromiseOutcome;
@@ -24,6 +25,10 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Transition;
+import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.common.QuorumSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  * what it has promised. What is promised and what is settled is judged when a request comes, and the storage's log keeps that order: a
  * promise is answered with what is held once all writes that came before it have taken effect.
  */
-final class Replica {
+public final class Replica {
 
-    final DecisionPause decisionPause;
+    private final DecisionPause decisionPause;
 
     private final NodeId self;
     private final Clock clock;
@@ -57,13 +62,17 @@ final class Replica {
     private final QuorumSettings settings;
     private final QuorumCounters counters;
 
-    Replica(
+    /**
+     * @param greatestTimestamp the greatest timestamp that the storage has ever held or promised
+     * @param greatestPromise the greatest timestamp of a ballot that this node has ever promised
+     */
+    public Replica(
             QuorumEnvironment environment,
             QuorumSettings settings,
             HybridClock hybridClock,
-            CasAcceptor ballots,
-            RecentWrites recentWrites,
-            QuorumCounters counters) {
+            QuorumCounters counters,
+            long greatestTimestamp,
+            long greatestPromise) {
         this.self = environment.self();
         this.clock = environment.clock();
         this.storage = environment.storage();
@@ -72,8 +81,8 @@ final class Replica {
         this.parked = new ParkedRequests(environment.timers(), counters);
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
-        this.ballots = ballots;
-        this.recentWrites = recentWrites;
+        this.ballots = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
+        this.recentWrites = new RecentWrites(clock, settings.maxClockDrift());
         this.settings = settings;
         this.counters = counters;
     }
@@ -83,7 +92,7 @@ final class Replica {
      *
      * @param from whose coordinator asks
      */
-    void handle(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {
+    public void handle(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {
         handle(from, request, clock.monotonicNanos(), reply);
     }
 
@@ -91,7 +100,7 @@ final class Replica {
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         long leftNanos = request.deadlineNanos() - arrivedNanos;
         if (leftNanos <= 0) {
-            counters.expiredRequests++;
+            counters.countExpiredRequest();
             return;
         }
         // Read once, and what it admits is handed to the storage before this returns. So when a later task on this
@@ -111,7 +120,7 @@ final class Replica {
         }
         if (isOfNewerRing || decisionPause.delays(request)) {
             if (!parked.park(new ParkedRequests.Waiting(from, request, reply), leftNanos)) {
-                counters.replicaRefusals++;
+                counters.countReplicaRefusal();
                 Failure full = new Failure.Overloaded(
                         "too much waits for " + (isOfNewerRing ? "the ring of epoch " + request.epoch() : "a backup"));
                 reply.accept(new PeerReply.Refused(request.id(), now.epoch(), full));
@@ -120,8 +129,8 @@ final class Replica {
         }
         Failure refusal = refusal(request, now, since, cache);
         if (refusal != null || cache == null) {
-            counters.replicaRefusals++;
-            Failure why = refusal != null ? refusal : unknownCache(request.key().cache());
+            counters.countReplicaRefusal();
+            Failure why = refusal != null ? refusal : QuorumFailures.unknownCache(request.key().cache());
             reply.accept(new PeerReply.Refused(request.id(), now.epoch(), why));
             return;
         }
@@ -169,8 +178,34 @@ final class Replica {
         }
     }
 
+    /** Returns this replica's promises, for code that writes cells to the storage without going through it. */
+    public Promises promises() {
+        return new Promises() {
+            @Override
+            public long timestamp() {
+                return ballots.timestamp();
+            }
+
+            @Override
+            public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> then) {
+                ballots.raiseFloor(firstSlot, lastSlot, timestamp, then);
+            }
+
+            @Override
+            public void writing(Key key, Version version) {
+                ballots.writing(key, version);
+                ballots.came(key, version);
+                recentWrites.passing(key, version);
+            }
+        };
+    }
+
+    public DecisionPause decisionPause() {
+        return decisionPause;
+    }
+
     /** See {@link Storage#readAtOnce}. */
-    ReadOutcome.@Nullable Found readAtOnce(Key key, boolean isUse) {
+    public ReadOutcome.@Nullable Found readAtOnce(Key key, boolean isUse) {
         Uses.Used before = isUse ? null : storage.uses().of(key);
         ReadOutcome.Found found = storage.readAtOnce(key);
         if (before != null) {
@@ -180,7 +215,7 @@ final class Replica {
     }
 
     /** Returns whether an atomic operation under way may miss a cell that is held. */
-    boolean isUnsettled(Key key, Cell held) {
+    public boolean isUnsettled(Key key, Cell held) {
         return ballots.standing(key, held) == PeerReply.Standing.UNSETTLED;
     }
 
@@ -218,7 +253,7 @@ final class Replica {
         ballots.came(key, prepare.ballot());
         Version greater = ballots.prepare(key, prepare.ballot(), prepare.id());
         if (greater != null) {
-            counters.outbidHere++;
+            counters.countRejectedBallot();
             reply.accept(new PeerReply.BallotRejected(prepare.id(), epoch, greater));
             return;
         }
@@ -276,11 +311,11 @@ final class Replica {
                 : ballots.accept(accept.key(), version, next, accept.id());
         ballots.link(accept.key(), accept.links(), greater == null ? version : null);
         if (greater != null) {
-            counters.outbidHere++;
+            counters.countRejectedBallot();
             told.accept(new PeerReply.BallotRejected(accept.id(), epoch, greater));
             return;
         }
-        AcceptedCell acceptance = new AcceptedCell(accept, epoch, arrivedNanos, ballots, recentWrites, told);
+        AcceptedCell acceptance = new AcceptedCell(accept, epoch, arrivedNanos, told);
         if (next == null) {
             acceptance.promised(new PromiseOutcome.Kept());
         } else {
@@ -291,7 +326,7 @@ final class Replica {
     }
 
     /** Serves or refuses what has waited for a newer ring or for the end of a pause, unless it has to wait longer. */
-    void serveParked() {
+    public void serveParked() {
         for (ParkedRequests.Waiting waiting : parked.release()) {
             handle(waiting.from(), waiting.request(), waiting.reply());
         }
@@ -299,7 +334,7 @@ final class Replica {
 
     private @Nullable Failure refusal(PeerRequest request, Ring now, long since, @Nullable CacheSettings cache) {
         if (cache == null) {
-            return unknownCache(request.key().cache());
+            return QuorumFailures.unknownCache(request.key().cache());
         }
         if (request.epoch() != since || !isForThisNode(request, now, cache)) {
             return new Failure.StaleRing(now.epoch(), Failure.Effect.NONE);
@@ -330,11 +365,6 @@ final class Replica {
     private @Nullable Failure drift(Version version) {
         long tooFarAhead = hybridClock.millisTooFarAhead(version);
         return tooFarAhead > 0 ? new Failure.ClockDrift(tooFarAhead, Failure.Effect.NONE) : null;
-    }
-
-    static Failure unknownCache(String name) {
-        return new Failure.BadRequest(
-                "there is no cache '" + name + "'; make it with './murmur cache create " + name + "'");
     }
 
     /**
@@ -425,10 +455,10 @@ final class Replica {
 
     private PeerReply kept(long id, long epoch, boolean kept) {
         if (kept) {
-            counters.hintsKept++;
+            counters.countStoredHint();
             return new PeerReply.HintStored(id, epoch);
         }
-        counters.hintsRefused++;
+        counters.countRefusedHint();
         return new PeerReply.Refused(id, epoch, new Failure.Overloaded("a stand-in's hints"));
     }
 
@@ -475,10 +505,86 @@ final class Replica {
         };
     }
 
-    static Failure failure(StorageFault fault, String detail, Failure.Effect effect) {
+    private static Failure failure(StorageFault fault, String detail, Failure.Effect effect) {
         return switch (fault) {
             case OVERLOADED -> new Failure.Overloaded("a replica's storage: " + detail);
             case DISK_FULL, DAMAGED, STOPPED -> new Failure.StorageFailed(detail, effect);
         };
+    }
+
+    /** Answers an accept request once both its cell and the promise of the next ballot are durable. */
+    private final class AcceptedCell {
+        private final PeerRequest.Accept accept;
+        private final long epoch;
+        private final long arrivedNanos;
+        private final Consumer<PeerReply> reply;
+        private @Nullable PromiseOutcome promised;
+        private @Nullable WriteOutcome written;
+
+        /** @param arrivedNanos when the request came, on the monotonic clock */
+        AcceptedCell(
+                PeerRequest.Accept accept,
+                long epoch,
+                long arrivedNanos,
+                Consumer<PeerReply> reply) {
+            this.accept = accept;
+            this.epoch = epoch;
+            this.arrivedNanos = arrivedNanos;
+            this.reply = reply;
+        }
+
+        void promised(PromiseOutcome outcome) {
+            promised = outcome;
+            answer();
+        }
+
+        void written(WriteOutcome outcome) {
+            written = outcome;
+            if (outcome instanceof WriteOutcome.Held held) {
+                Version version = held.cell().version();
+                ballots.held(accept.key(), version);
+                if (version.equals(accept.cell().version())) {
+                    recentWrites.won(accept.key(), version, null, true, arrivedNanos);
+                }
+            }
+            answer();
+        }
+
+        private void answer() {
+            if (promised != null && written != null) {
+                if (isForGood(written)) {
+                    reply.accept(accepted(promised, written));
+                }
+            }
+        }
+
+        /**
+         * Unless a greater cell that came later is held, which may have been made of this one: then nothing is told, and the coordinator
+         * is in doubt.
+         */
+        private boolean isForGood(WriteOutcome write) {
+            return !(write instanceof WriteOutcome.Held held)
+                    || !held.mayBeLater()
+                    || Cell.compare(held.cell(), accept.cell()) == 0;
+        }
+
+        private PeerReply accepted(PromiseOutcome promise, WriteOutcome write) {
+            long id = accept.id();
+            return switch (write) {
+                case WriteOutcome.Refused refused ->
+                    new PeerReply.Refused(
+                            id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.UNKNOWN));
+                case WriteOutcome.Held held
+                when Cell.compare(held.cell(), accept.cell()) != 0 ->
+                    new PeerReply.BallotRejected(id, epoch, held.cell().version());
+                case WriteOutcome.Held ignored ->
+                    switch (promise) {
+                        case PromiseOutcome.Kept kept -> new PeerReply.Accepted(id, epoch);
+                        case PromiseOutcome.Refused refused ->
+                            new PeerReply.Refused(
+                                    id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.UNKNOWN));
+                    };
+            };
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import io.murmur.kernel.PeerCalls;
 import io.murmur.kernel.Timers.Timer;
@@ -8,15 +8,16 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An owner's side of a {@link WriteBatch}: the {@link Replica} serves each write as if it had come alone, and the replies that say no more than that it is held become one bit
+ * An owner's side of a {@code WriteBatch}: the {@link Replica} serves each write as if it had come alone, and the replies that say no more than that it is held become one bit
  * each. The bits leave with the last reply, or at the end of the thread's turn: no write waits for a slower one.
  */
-final class WriteAcknowledgements implements Consumer<PeerReply> {
+public final class WriteAcknowledgements implements Consumer<PeerReply> {
     private final QuorumEnvironment environment;
     private final long id;
     private final Consumer<Message.Reply> send;
@@ -36,7 +37,7 @@ final class WriteAcknowledgements implements Consumer<PeerReply> {
      *
      * @param send takes the replies for the coordinator
      */
-    static void serve(
+    public static void serve(
             QuorumEnvironment environment,
             Replica replica,
             NodeId from,

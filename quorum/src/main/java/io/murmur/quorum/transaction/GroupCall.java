@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import io.murmur.kernel.Timers.Timer;
 import io.murmur.kernel.data.Cell;
@@ -6,6 +6,8 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.paxos.CasOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupCall<R> {
 
-    final List<Key> keys;
-    final long deadlineNanos;
+    private final List<Key> keys;
+    private final long deadlineNanos;
     private final GroupFunction<R> change;
     private final Consumer<CasOutcome<R>> then;
     private GroupFunction.@Nullable Changed<R> applied;
@@ -37,6 +39,14 @@ final class GroupCall<R> {
         this.deadlineNanos = deadlineNanos;
         this.change = change;
         this.then = then;
+    }
+
+    List<Key> keys() {
+        return keys;
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
     }
 
     void endsAt(Timer timer) {
@@ -84,8 +94,8 @@ final class GroupCall<R> {
     void fail(Failure failure) {
         if (end()) {
             Failure known = isDoubtful
-                    ? Pending.withUnknownEffect(failure, new Failure.Timeout(0, 1, Effect.UNKNOWN))
-                    : Pending.withoutEffect(failure);
+                    ? QuorumFailures.withUnknownEffect(failure, new Failure.Timeout(0, 1, Effect.UNKNOWN))
+                    : QuorumFailures.withoutEffect(failure);
             then.accept(new CasOutcome.Failed<>(known));
         }
     }

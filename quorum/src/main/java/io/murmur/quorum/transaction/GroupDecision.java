@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
@@ -9,12 +9,13 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.wire.CellCodec;
 import io.murmur.kernel.wire.WireReader;
 import io.murmur.kernel.wire.WireWriter;
+import io.murmur.quorum.paxos.GroupLock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decision on a {@link GroupChange}: the last one of its coordinator in its slot, under a key of its own. The change has taken effect, wholly,
+ * Decision on a multi-key transaction: the last one of its coordinator in its slot, under a key of its own. The change has taken effect, wholly,
  * when this is accepted, though its keys hold {@link GroupLock}s still.
  *
  * @param next what its keys are to hold, null for nothing; empty when the change was given up

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import io.murmur.kernel.data.Cell;
 import java.util.List;

@@ -1,35 +1,18 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import io.murmur.kernel.Limits;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
+import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.paxos.TransactionStep;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Steps of a {@link GroupChange}, each an atomic operation on one key. */
-final class GroupSteps {
+/** Steps of a multi-key transaction, each an atomic operation on one key. */
+public final class GroupSteps {
 
     private GroupSteps() {}
-
-    /** Returns whether others wait until a change of one key has been done, since it is a step of a change of several. */
-    static boolean isUrgent(ChangeFunction<?> change) {
-        return change instanceof OneStep<?> step && step.isUrgent();
-    }
-
-    /** What all steps have in common. */
-    interface OneStep<R> extends ChangeFunction<R> {
-
-        /** Returns whether it is done while the key is taken; all that are no steps wait. */
-        default boolean passes(GroupLock lock) {
-            return true;
-        }
-
-        /** Returns whether others wait until it has been done. */
-        default boolean isUrgent() {
-            return true;
-        }
-    }
 
     /** What has come of taking a key. */
     sealed interface Taken {
@@ -48,7 +31,12 @@ final class GroupSteps {
      *
      * @param isPatient whether it waits while another change holds the key
      */
-    record Take(Version group, boolean isPatient) implements OneStep<Taken> {
+    record Take(Version group, boolean isPatient) implements TransactionStep<Taken> {
+        @Override
+        public boolean isToBeFollowed() {
+            return true;
+        }
+
         @Override
         public boolean passes(GroupLock lock) {
             return !isPatient || lock.group().equals(group);
@@ -75,7 +63,7 @@ final class GroupSteps {
     }
 
     /** Answers whether a key is still taken: a plain write may have come over the lock. */
-    record Look(Version group) implements OneStep<Boolean> {
+    record Look(Version group) implements TransactionStep<Boolean> {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             GroupLock lock = GroupLock.of(current);
@@ -90,7 +78,7 @@ final class GroupSteps {
      * @param next what the key is to hold then
      */
     record Release(Version group, @Nullable GroupDecision decision, Cell.@Nullable Live next)
-            implements OneStep<Boolean> {
+            implements TransactionStep<Boolean> {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             GroupLock lock = GroupLock.of(current);
@@ -109,7 +97,7 @@ final class GroupSteps {
      *
      * @param before the last decision's value then; null when there was none
      */
-    record Decide(Version group, byte @Nullable [] before, byte[] decision) implements OneStep<Boolean> {
+    record Decide(Version group, byte @Nullable [] before, byte[] decision) implements TransactionStep<Boolean> {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             byte[] held = current == null ? null : current.value();
@@ -141,7 +129,7 @@ final class GroupSteps {
      * @param finished the last decision whose keys have all been given back, as far as is known
      */
     record Settle(
-            Version group, boolean isOverdue, @Nullable Version finished) implements OneStep<Fate> {
+            Version group, boolean isOverdue, @Nullable Version finished) implements TransactionStep<Fate> {
         @Override
         public boolean isUrgent() {
             return false;

@@ -1,8 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.TaggedValue;
+import io.murmur.quorum.paxos.GroupLock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

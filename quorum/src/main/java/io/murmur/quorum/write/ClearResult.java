@@ -1,10 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply.Failed;
 import io.murmur.kernel.message.ClientReply.Result;
 import io.murmur.kernel.message.ClientReply.Written;
 import io.murmur.kernel.message.Failure;
+import io.murmur.quorum.common.QuorumFailures;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,6 @@ public final class ClearResult {
     private static Failure inPart(Failure failure) {
         return failure instanceof Failure.Unavailable few
                 ? new Failure.Timeout(few.alive(), few.required(), Failure.Effect.UNKNOWN)
-                : Pending.withUnknownEffect(failure, new Failure.Timeout(0, 1, Failure.Effect.UNKNOWN));
+                : QuorumFailures.withUnknownEffect(failure, new Failure.Timeout(0, 1, Failure.Effect.UNKNOWN));
     }
 }

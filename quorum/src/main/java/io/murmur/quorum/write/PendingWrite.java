@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.Timers.Timer;
@@ -12,9 +12,21 @@ import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.Failure.Effect;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.PeerReply;
+import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace.Ask;
 import io.murmur.kernel.message.Trace.Reason;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.LateAcknowledgements;
+import io.murmur.quorum.call.Pending;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.plan.FallbackNodes;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ResponseTracker;
+import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <h2>Why a write may be sent twice</h2>
  *
  * <p>A client that hears nothing sends its write again by way of another node, with the version that it had first. Owners then answer as they
- * did when it came first ({@link RecentWrites}), though it has been overwritten since. Where it had been stamped anew, they say so, and this
+ * did when it came first ({@code RecentWrites}), though it has been overwritten since. Where it had been stamped anew, they say so, and this
  * call goes on with that version: a third one could bury what others have written after they had seen the second. For the same reason a node
  * does not stamp anew a client's write that it has had for a while, as when it was frozen: the client may have gone on elsewhere.
  *
@@ -78,9 +90,6 @@ final class PendingWrite implements Pending {
     /** When hints count: how long an owner may be silent before one is kept for it, as a share of the time that is left. */
     private static final int SILENCE_SHARE = 2;
 
-    /** So long a client waits at least before it sends a write again; and so long it is stamped anew here. */
-    static final long MIN_WAIT_NANOS = 40_000_000;
-
     /** So long other clients wait at least before they send a write again, under another version. */
     private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
@@ -90,10 +99,10 @@ final class PendingWrite implements Pending {
     /** The Java client gives each attempt a third of the time that is left. */
     private static final int CLEAR_SHARE = 4;
 
-    final Coordinator coordinator;
-    final TraceRecorder track;
-    final Origin origin;
-    final boolean isSloppy;
+    private final CallContext context;
+    private final TraceRecorder track;
+    private final Origin origin;
+    private final boolean isSloppy;
     private final WriteCall call;
 
     private WriteRound round;
@@ -105,18 +114,18 @@ final class PendingWrite implements Pending {
 
     /** @param placement by the ring of now, which may be a later one than the call's */
     PendingWrite(
-            Coordinator coordinator,
+            CallContext context,
             TraceRecorder track,
             WriteCall call,
             Origin origin,
             ReplicaPlan placement,
             boolean isSloppy) {
-        this.coordinator = coordinator;
+        this.context = context;
         this.track = track;
         this.call = call;
         this.origin = origin;
-        this.isSloppy = isSloppy && !track.level.equals(Level.ANY);
-        this.round = new WriteRound(this, placement, call.content().of(origin.version()));
+        this.isSloppy = isSloppy && !track.level().equals(Level.ANY);
+        this.round = new WriteRound( placement, call.content().of(origin.version()));
     }
 
     /** Returns whether a client may send it again. */
@@ -135,13 +144,13 @@ final class PendingWrite implements Pending {
     }
 
     /** Returns whether a round is the last one, and the call has yet to be answered. */
-    boolean isIn(WriteRound one) {
+    private boolean isIn(WriteRound one) {
         return !hasEnded && round == one;
     }
 
     /** Returns whether a durable hint is enough. */
-    boolean doHintsCount() {
-        return track.level.equals(Level.ANY);
+    private boolean doHintsCount() {
+        return track.level().equals(Level.ANY);
     }
 
     void start() {
@@ -154,11 +163,11 @@ final class PendingWrite implements Pending {
             return;
         }
         round.noteAbsent();
-        long now = coordinator.now();
-        long leftNanos = track.deadlineNanos - now;
+        long now = context.now();
+        long leftNanos = track.deadlineNanos() - now;
         // Its version is of a moment ago, and would bury what its client has written since it gave up.
         boolean isHeldUp =
-                !isRepeatable() && !ClearMark.isKey(track.key) && now - track.startedNanos > CasCall.UNNAMED_NANOS;
+                !isRepeatable() && !ClearMark.isKey(track.key()) && now - track.startedNanos() > CallTimes.UNNAMED_NANOS;
         if (leftNanos <= 0 || isHeldUp) {
             end(new Failed(new Failure.Timeout(0, round.tally.required(), Effect.NONE)));
             return;
@@ -166,9 +175,7 @@ final class PendingWrite implements Pending {
         awaitOutcome();
         send();
         if (!hasEnded && (doHintsCount() || isSloppy)) {
-            silence = coordinator
-                    .environment
-                    .timers()
+            silence = context.timers()
                     .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, SILENCE_SHARE)), this::noteSilence);
         }
     }
@@ -179,19 +186,20 @@ final class PendingWrite implements Pending {
      * @param holders those that have acknowledged it, who are too few
      */
     void goOn(long id, int holders) {
-        round = WriteRound.sent(this, round.placement, round.cell, id, holders);
+        round = new WriteRound(round.placement, round.cell, round.placement.all());
+        round.sentInBatch(id, holders);
         rounds++;
-        coordinator.calls.await(id, this);
+        context.calls().await(id, this);
         awaitOutcome();
     }
 
     /** Nothing has been sent yet, so it is a new call but for its deadline. */
     private void startAgain() {
-        ReplicaPlan now = coordinator.plans.placement(track.key, round.placement.replicas);
+        ReplicaPlan now = context.plans().placement(track.key(), round.placement.replicas());
         if (!now.equals(round.placement)) {
             track.beginAgain(Reason.RING_CHANGE, now);
         }
-        new PendingWrite(coordinator, track, call, call.origin(coordinator.hybridClock), now, isSloppy).start();
+        new PendingWrite(context, track, call, call.origin(context.hybridClock()), now, isSloppy).start();
     }
 
     private void send() {
@@ -222,7 +230,7 @@ final class PendingWrite implements Pending {
     }
 
     /** Ends the call, or begins another round, when it is time for it. */
-    void advance() {
+    private void advance() {
         if (hasEnded) {
             return;
         }
@@ -232,7 +240,7 @@ final class PendingWrite implements Pending {
         } else if (doHintsCount() && round.isAnyHintKept()) {
             done(tally.counted() + 1, 1);
         } else if (round.isHopeless()) {
-            if (coordinator.plans.isOutdated(round.placement)) {
+            if (context.plans().isOutdated(round.placement)) {
                 routeAgain();
             } else if (round.restamped() != null && rounds < MAX_ROUNDS) {
                 goOnWith(round.restamped(), round.placement);
@@ -246,17 +254,15 @@ final class PendingWrite implements Pending {
             }
         } else if (round.superseding() != null && patience == null) {
             long leftNanos =
-                    track.deadlineNanos - coordinator.environment.clock().monotonicNanos();
-            patience = coordinator
-                    .environment
-                    .timers()
+                    track.deadlineNanos() - context.now();
+            patience = context.timers()
                     .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::loseHope);
         }
     }
 
     private void done(int acknowledged, int byStandIns) {
-        coordinator.counters.writes++;
-        coordinator.counters.standInsCounted += byStandIns;
+        context.counters().countWrite();
+        context.counters().countStandIns(byStandIns);
         end(new Written(round.cell.version(), acknowledged, round.tally.required(), byStandIns));
     }
 
@@ -282,28 +288,28 @@ final class PendingWrite implements Pending {
      * callers know that.
      */
     private long stampedAnewForNanos() {
-        if (ClearMark.isKey(track.key)) {
-            return Math.min(MAX_CLEAR_NANOS, (track.deadlineNanos - track.startedNanos) / CLEAR_SHARE);
+        if (ClearMark.isKey(track.key())) {
+            return Math.min(MAX_CLEAR_NANOS, (track.deadlineNanos() - track.startedNanos()) / CLEAR_SHARE);
         }
-        return isRepeatable() ? MIN_WAIT_NANOS : MIN_PATIENCE_NANOS;
+        return isRepeatable() ? CallTimes.MIN_WAIT_NANOS : MIN_PATIENCE_NANOS;
     }
 
     private void restamp(Version greater, ReplicaPlan placement) {
-        long tooFarAhead = coordinator.hybridClock.millisTooFarAhead(greater);
+        long tooFarAhead = context.hybridClock().millisTooFarAhead(greater);
         if (tooFarAhead > 0) {
             end(new Failed(new Failure.ClockDrift(tooFarAhead, Effect.UNKNOWN)));
             return;
         }
-        long now = coordinator.environment.clock().monotonicNanos();
+        long now = context.now();
         // After this node has stood still, answers may come before the timer that ends the call.
-        boolean isOverdue = now - track.deadlineNanos >= 0;
-        if (isOverdue || now - track.startedNanos > stampedAnewForNanos()) {
+        boolean isOverdue = now - track.deadlineNanos() >= 0;
+        if (isOverdue || now - track.startedNanos() > stampedAnewForNanos()) {
             end(new Failed(round.timeout()));
             return;
         }
-        coordinator.counters.restamps++;
-        coordinator.hybridClock.observe(greater);
-        nextRound(Reason.RESTAMP, placement, call.content().of(coordinator.hybridClock.stamp()));
+        context.counters().countRestamp();
+        context.hybridClock().observe(greater);
+        nextRound(Reason.RESTAMP, placement, call.content().of(context.hybridClock().stamp()));
     }
 
     /** Another coordinator has been here before. */
@@ -316,7 +322,7 @@ final class PendingWrite implements Pending {
         if (hasEnded) {
             return;
         }
-        if (coordinator.plans.isOutdated(round.placement)) {
+        if (context.plans().isOutdated(round.placement)) {
             routeAgain();
         } else {
             advance();
@@ -324,8 +330,8 @@ final class PendingWrite implements Pending {
     }
 
     private void routeAgain() {
-        coordinator.counters.reroutes++;
-        ReplicaPlan now = coordinator.plans.placement(track.key, round.placement.replicas);
+        context.counters().countReroute();
+        ReplicaPlan now = context.plans().placement(track.key(), round.placement.replicas());
         // Rounds are bounded against writes that supersede one another without end; the ring's changes come to an end.
         rounds = 0;
         if (round.restamped() != null) {
@@ -345,7 +351,7 @@ final class PendingWrite implements Pending {
     }
 
     private void sendToTheLiving(ReplicaPlan placement, Cell cell) {
-        round = new WriteRound(this, placement, cell);
+        round = new WriteRound( placement, cell);
         boolean isPossible = !round.tally.isHopeless() || doHintsCount();
         if (!isPossible) {
             patience = round.whenOwnersMayBeBack(this::lookForOwnersAgain);
@@ -366,7 +372,7 @@ final class PendingWrite implements Pending {
         if (hasEnded) {
             return;
         }
-        if (coordinator.plans.isOutdated(round.placement)) {
+        if (context.plans().isOutdated(round.placement)) {
             routeAgain();
         } else {
             sendToTheLiving(round.placement, round.cell);
@@ -374,7 +380,7 @@ final class PendingWrite implements Pending {
     }
 
     private void awaitOutcome() {
-        deadline = coordinator.times.awaitOutcome(track, this::sendAgain, this::expire);
+        deadline = context.times().awaitOutcome(track, this::sendAgain, this::expire);
     }
 
     /** To those who have not answered, under the same id: answers that are on their way count. In a new round when others are back. */
@@ -422,9 +428,394 @@ final class PendingWrite implements Pending {
             deadline.cancel();
         }
         if (result instanceof Failed) {
-            coordinator.counters.writesFailed++;
+            context.counters().countFailedWrite();
         }
         round.leave(isExpired);
         track.end(result);
+    }
+
+    /**
+     * One round of the write: one cell, sent to the replicas of one ring and to their stand-ins, and the replies so far.
+     * Only the last round counts. Sets of replicas are bit masks over their places in the plan.
+     */
+    private final class WriteRound {
+
+        private final ReplicaPlan placement;
+        private final Cell cell;
+        private final ResponseTracker tally;
+        private final QuorumRule requirement;
+        /** The owners that are believed alive. */
+        private final int alive;
+
+        /** Who stands in for whom; null when nobody may. */
+        private final @Nullable FallbackNodes standIns;
+
+        private long id;
+        private boolean isSent;
+        /** The owners that hold the cell or a greater one. */
+        private int holders;
+        /** The owners that refused the cell and are to be brought it later. */
+        private int refusing;
+        /** The owners that the cell is not to be brought to. */
+        private int spared;
+        /** The owners for whom this node was told to keep a hint. */
+        private int hinted;
+        /** The owners that a stand-in holds the cell for. */
+        private int stoodInFor;
+        /** The owners whose stand-in has yet to say so. */
+        private int standInsAwaited;
+        /** At the level ANY, hints that are durable, and those that may become so. */
+        private int hintsKept;
+
+        private int hintsAwaited;
+        /** The newest ring by which an owner has refused. */
+        private long refusedByEpoch;
+
+        private @Nullable Version superseding;
+        private @Nullable Version restamped;
+        /** The owners that do not know any more whether they have held it before what they hold now. */
+        private int forgetful;
+
+        private @Nullable Failure refusal;
+
+        WriteRound(ReplicaPlan placement, Cell cell) {
+            this(placement, cell, context.plans().alive(placement));
+        }
+
+        WriteRound(ReplicaPlan placement, Cell cell, int alive) {
+            this.placement = placement;
+            this.cell = cell;
+            this.requirement = placement.requirement(track.level());
+            this.alive = alive;
+            this.standIns = isSloppy ? new FallbackNodes(placement, track.level(), context.plans()::isAlive) : null;
+            this.tally = new ResponseTracker(placement, requirement, possible());
+        }
+
+        /** Records that a batch has sent this round to all replicas, and that the replicas in {@code acknowledged} hold it. */
+        void sentInBatch(long requestId, int acknowledged) {
+            id = requestId;
+            isSent = true;
+            holders = acknowledged;
+            for (int left = acknowledged; left != 0; left &= left - 1) {
+                tally.acknowledge(Integer.numberOfTrailingZeros(left));
+            }
+        }
+
+        /** The owners that are alive and those that somebody stands in for. */
+        private int possible() {
+            int possible = alive;
+            for (int place = 0; standIns != null && place < placement.size(); place++) {
+                int bit = 1 << place;
+                if ((alive & bit) == 0 && requirement.gains(0, place, placement) && standIns.choose(place) != null) {
+                    possible |= bit;
+                }
+            }
+            return possible;
+        }
+
+        /** Returns the id of its requests, 0 before they are sent. */
+        long id() {
+            return id;
+        }
+
+        boolean isSent() {
+            return isSent;
+        }
+
+        /** Returns what an owner holds that is greater than the cell; null when none is known. */
+        @Nullable
+        Version superseding() {
+            return superseding;
+        }
+
+        /** Returns what the write has been stamped anew with by another coordinator; null when none is known. */
+        @Nullable
+        Version restamped() {
+            return restamped;
+        }
+
+        boolean isAnyForgetful() {
+            return forgetful != 0;
+        }
+
+        boolean isAnyHintKept() {
+            return hintsKept > 0;
+        }
+
+        /** Returns how many stand-ins hold the cell in place of owners that do not. */
+        int standInsCounted() {
+            return Integer.bitCount(stoodInFor & ~holders);
+        }
+
+        /** Returns whether the level cannot be reached any more, whoever may still answer. */
+        boolean isHopeless() {
+            return tally.isHopeless() && hintsAwaited == 0;
+        }
+
+        /** Whether it is up to owners that have forgotten it: then it may have been done, and overwritten. */
+        boolean mayHaveCounted() {
+            return forgetful != 0 && requirement.isMetBy(tally.acknowledged() | forgetful, placement);
+        }
+
+        /** Whether that may turn out, since some owners have yet to answer. */
+        boolean mayTurnOutCounted() {
+            return forgetful != 0 && requirement.isMetBy(tally.possible() | forgetful, placement);
+        }
+
+        /** Whether an owner has refused by a ring that has yet to come here. */
+        boolean isRingYetToCome() {
+            return context.plans().isYetToCome(refusedByEpoch);
+        }
+
+        /** Whether owners have come back since it was sent. */
+        boolean areOthersBack() {
+            return (context.plans().alive(placement) & ~alive) != 0;
+        }
+
+        @Nullable
+        Timer whenOwnersMayBeBack(Runnable again) {
+            return context.plans().whenOwnersMayBeBack(track.deadlineNanos(), placement, alive, again);
+        }
+
+        void noteAbsent() {
+            track.foundAway(placement, placement.all() & ~alive);
+        }
+
+        // ---- what is sent
+
+        void send() {
+            isSent = true;
+            id = context.calls().open(PendingWrite.this);
+            ask(alive & ~placement.own(), track.reason());
+            // The own copy last: it may answer at once, and that may end the round or begin the next.
+            ask(placement.own(), track.reason());
+            if (doHintsCount() && isIn(this)) {
+                hintAndCount(placement.all() & ~alive);
+                advance();
+            }
+            for (int place = 0; standIns != null && place < placement.size() && isIn(this); place++) {
+                if ((alive & (1 << place)) == 0 && standIns.of(place) != null) {
+                    askStandIn(place);
+                }
+            }
+        }
+
+        /** To those who have not answered, under the same id. */
+        void sendAgain() {
+            ask(alive & ~holders & ~refusing & ~placement.own(), Reason.REPLACEMENT);
+        }
+
+        private void ask(int owners, Reason why) {
+            PeerRequest.Write request =
+                    new PeerRequest.Write(id, placement.epoch(), track.deadlineNanos(), track.key(), cell, origin);
+            for (int place = 0; place < placement.size(); place++) {
+                if ((owners & (1 << place)) != 0) {
+                    context.requests().ask(track, placement, place, request, why);
+                }
+            }
+        }
+
+        private void askStandIn(int place) {
+            NodeId standIn = standIns == null ? null : standIns.of(place);
+            if (standIn == null) {
+                return;
+            }
+            NodeId owner = placement.node(place);
+            standInsAwaited |= 1 << place;
+            if (standIn.equals(context.environment().self())) {
+                hinted |= 1 << place;
+                context.requests().hint(track, owner, cell, kept -> standInAnswered(place, kept));
+            } else {
+                context.requests().askStandIn(
+                        track,
+                        standIn,
+                        new PeerRequest.Hint(id, placement.epoch(), track.deadlineNanos(), owner, track.key(), cell));
+            }
+        }
+
+        /**
+         * Asks a stand-in, or another than before, to keep the cell for absent owners.
+         *
+         * @return whether for all of them somebody was asked
+         */
+        private boolean callIn(int absent) {
+            boolean all = true;
+            // What is told at once may begin the next round.
+            for (int place = 0; place < placement.size() && isIn(this); place++) {
+                if ((absent & (1 << place)) != 0) {
+                    boolean called =
+                            standIns != null && requirement.gains(0, place, placement) && standIns.choose(place) != null;
+                    all &= called;
+                    if (called) {
+                        askStandIn(place);
+                    }
+                }
+            }
+            return all;
+        }
+
+        /** Keeps hints that count: at the level ANY. */
+        private void hintAndCount(int absent) {
+            int places = absent & ~hinted & ~placement.own();
+            hinted |= places;
+            hintsAwaited += Integer.bitCount(places);
+            for (int place = 0; place < placement.size(); place++) {
+                if ((places & (1 << place)) != 0) {
+                    context.requests().hint(track, placement.node(place), cell, this::hintIsKept);
+                }
+            }
+        }
+
+        private void hintIsKept(boolean kept) {
+            // One of a former round is a hint of a cell that is not the one to be acknowledged.
+            if (isIn(this)) {
+                hintsAwaited--;
+                hintsKept += kept ? 1 : 0;
+                advance();
+            }
+        }
+
+        /** Takes silent owners for absent. */
+        void noteSilence() {
+            int silent = placement.all() & ~holders & ~hinted & ~spared;
+            if (isSloppy) {
+                callIn(silent & alive & ~refusing & ~standInsAwaited & ~stoodInFor);
+            } else if ((silent & ~placement.own()) != 0) {
+                hintAndCount(Integer.lowestOneBit(silent & ~placement.own()));
+            }
+        }
+
+        // ---- what is answered
+
+        void receive(int place, PeerReply reply) {
+            switch (reply) {
+                case PeerReply.WriteReply written -> {
+                    Version greater = written.superseding();
+                    if (greater == null) {
+                        holders |= 1 << place;
+                        tally.acknowledge(place);
+                    } else {
+                        superseded(place, greater);
+                    }
+                }
+                // It is held, but an atomic operation may not have seen it: so it is to be stamped above that one.
+                case PeerReply.BallotRejected outbid -> superseded(place, outbid.version());
+                case PeerReply.Recalled recalled -> recalled(place, recalled.version());
+                case PeerReply.Refused refused -> refused(place, refused);
+                case PeerReply.HintStored ignored -> {}
+                case PeerReply.ReadReply ignored -> {}
+                case PeerReply.DigestReply ignored -> {}
+                case PeerReply.Promised ignored -> {}
+                case PeerReply.Accepted ignored -> {}
+            }
+        }
+
+        private void superseded(int place, Version greater) {
+            holders |= 1 << place;
+            tally.lose(place);
+            if (superseding == null || greater.isAfter(superseding)) {
+                superseding = greater;
+            }
+        }
+
+        private void recalled(int place, @Nullable Version version) {
+            holders |= 1 << place;
+            tally.lose(place);
+            if (version == null) {
+                forgetful |= 1 << place;
+            } else if (restamped == null || version.isAfter(restamped)) {
+                restamped = version;
+            }
+        }
+
+        private void refused(int place, PeerReply.Refused reply) {
+            int bit = 1 << place;
+            noteRefusal(reply);
+            if (!QuorumFailures.mayBeTakenLater(reply.failure())) {
+                spared |= bit;
+                tally.lose(place);
+                return;
+            }
+            boolean isFirst = (refusing & bit) == 0;
+            refusing |= bit;
+            // By another ring the owner may be no owner: then it is for the next round to find out who is.
+            boolean mayBeStoodInFor = isSloppy && !(reply.failure() instanceof Failure.StaleRing);
+            if (((stoodInFor | standInsAwaited) & bit) == 0 && !(isFirst && mayBeStoodInFor && callIn(bit))) {
+                tally.lose(place);
+            }
+            if (doHintsCount()) {
+                hintAndCount(bit);
+            }
+        }
+
+        private void noteRefusal(PeerReply.Refused reply) {
+            if (reply.failure() instanceof Failure.StaleRing) {
+                refusedByEpoch = Math.max(refusedByEpoch, reply.epoch());
+            }
+            refusal = QuorumFailures.telling(refusal, reply.failure());
+        }
+
+        void receiveFromStandIn(NodeId standIn, PeerReply reply) {
+            int place = standIns == null ? -1 : standIns.placeOf(standIn);
+            if (place >= 0) {
+                if (reply instanceof PeerReply.Refused refused) {
+                    noteRefusal(refused);
+                }
+                standInAnswered(place, reply instanceof PeerReply.HintStored);
+            }
+        }
+
+        private void standInAnswered(int place, boolean kept) {
+            int bit = 1 << place;
+            if (!isIn(this) || (standInsAwaited & bit) == 0) {
+                return;
+            }
+            standInsAwaited &= ~bit;
+            if (kept) {
+                stoodInFor |= bit;
+                tally.acknowledge(place);
+            } else if (!callIn(bit) && (alive & ~refusing & bit) == 0) {
+                tally.lose(place);
+            }
+            advance();
+        }
+
+        // ---- how it ends
+
+        Failure unavailable() {
+            int possible = tally.possible();
+            return new Failure.Unavailable(
+                    requirement.counted(possible, placement), requirement.required(possible, placement));
+        }
+
+        Failure timeout() {
+            return new Failure.Timeout(tally.counted(), tally.required(), Effect.UNKNOWN);
+        }
+
+        /** Why the level cannot be reached: an owner's own word, with what is known of the whole write. */
+        Failure failure() {
+            return QuorumFailures.withUnknownEffect(refusal, timeout());
+        }
+
+        /** Waits for its answers no longer. */
+        void close() {
+            context.calls().close(id);
+        }
+
+        /**
+         * Ends with the write: hints are kept for owners that miss the cell, at once or when they do not answer in time.
+         *
+         * @param isExpired whether that time is over
+         */
+        void leave(boolean isExpired) {
+            int missing = isSent ? placement.all() & ~holders & ~spared & ~stoodInFor & ~hinted & ~placement.own() : 0;
+            int silent = isExpired ? 0 : missing & ((alive & ~refusing) | standInsAwaited);
+            if (silent == 0) {
+                close();
+            } else {
+                context.lateAcknowledgements().await(id, track, placement, cell, silent, standIns);
+            }
+            context.requests().hint(track, placement, missing & ~silent, cell);
+        }
     }
 }

@@ -1,10 +1,14 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply.Failed;
 import io.murmur.kernel.message.ClientReply.Written;
 import io.murmur.kernel.message.Failure;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.paxos.CasCall;
+import io.murmur.quorum.paxos.ChangeFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stamped its version if nothing had to be written, since there was nothing to delete
  */
-record SerialWrite(Coordinator coordinator, TraceRecorder track, Version stamped) implements CasCall.Told<Boolean> {
+record SerialWrite(QuorumCounters counters, TraceRecorder track, Version stamped) implements CasCall.Told<Boolean> {
 
     /** Puts what the cell has, or removes; of another version. */
     static ChangeFunction<Boolean> of(Cell cell) {
@@ -41,13 +45,13 @@ record SerialWrite(Coordinator coordinator, TraceRecorder track, Version stamped
 
     @Override
     public void done(Boolean answer, @Nullable Version version, int holders, int required) {
-        coordinator.counters.writes++;
+        counters.countWrite();
         track.end(new Written(version == null ? stamped : version, holders, required, 0));
     }
 
     @Override
     public void failed(Failure failure) {
-        coordinator.counters.writesFailed++;
+        counters.countFailedWrite();
         track.end(new Failed(failure));
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import io.murmur.kernel.PeerCalls;
 import io.murmur.kernel.Timers.Timer;
@@ -11,6 +11,14 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.call.BatchPlaces;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.LateAcknowledgements;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.Replica;
+import io.murmur.quorum.replica.WriteAcknowledgements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +36,7 @@ final class WriteBatch implements PeerCalls.Asker {
     /** With one more write, and what each has beside key and value, a message is still short: others do not overtake it. */
     private static final int FULL_BYTES = 40 << 10;
 
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final Replica replica;
     private final long id;
     private final List<Write> writes = new ArrayList<>();
@@ -56,7 +64,7 @@ final class WriteBatch implements PeerCalls.Asker {
             this.origin = origin;
             this.request = new PeerRequest.Write(
                     id,
-                    call.placement().epoch,
+                    call.placement().epoch(),
                     call.deadlineNanos(),
                     call.key(),
                     call.content().of(origin.version()),
@@ -77,10 +85,10 @@ final class WriteBatch implements PeerCalls.Asker {
         }
     }
 
-    WriteBatch(Coordinator coordinator, Replica replica) {
-        this.coordinator = coordinator;
+    WriteBatch(CallContext context, Replica replica) {
+        this.context = context;
         this.replica = replica;
-        this.id = coordinator.calls.nextId();
+        this.id = context.calls().nextId();
     }
 
     boolean isFull() {
@@ -98,12 +106,12 @@ final class WriteBatch implements PeerCalls.Asker {
 
     void add(WriteCall call) {
         long bit = 1L << writes.size();
-        Write write = new Write(PeerCalls.partId(id, writes.size()), call, call.origin(coordinator.hybridClock));
-        coordinator.begun();
+        Write write = new Write(PeerCalls.partId(id, writes.size()), call, call.origin(context.hybridClock()));
+        context.begun();
         writes.add(write);
         kept |= bit;
         bytes += call.bytes();
-        for (NodeId node : call.placement().owners) {
+        for (NodeId node : call.placement().owners()) {
             Owner owner = owner(node);
             if (owner == null) {
                 owner = new Owner(node);
@@ -125,7 +133,7 @@ final class WriteBatch implements PeerCalls.Asker {
     // ---- what is sent
 
     void send() {
-        long now = coordinator.now();
+        long now = context.now();
         long stayNanos = Long.MAX_VALUE;
         long longestNanos = 0;
         for (Write write : writes) {
@@ -137,13 +145,13 @@ final class WriteBatch implements PeerCalls.Asker {
             // This node has been held up, and it is for each to find out whether it may still be sent.
             BatchPlaces.forEach(kept, place -> {
                 Write write = writes.get(place);
-                alone(write, write.call.track(coordinator)).start();
+                alone(write, write.call.track(context)).start();
             });
             return;
         }
-        coordinator.calls.await(id, this);
-        timer = coordinator.environment.timers().after(Duration.ofNanos(stayNanos), this::releaseAll);
-        NodeId self = coordinator.environment.self();
+        context.calls().await(id, this);
+        timer = context.timers().after(Duration.ofNanos(stayNanos), this::releaseAll);
+        NodeId self = context.environment().self();
         // The own copy last: it may answer at once, and that may begin a write's next round.
         Owner own = owner(self);
         if (own != null) {
@@ -154,13 +162,13 @@ final class WriteBatch implements PeerCalls.Asker {
             StoreWrites request = requestFor(owner, now + longestNanos);
             if (owner.node.equals(self)) {
                 WriteAcknowledgements.serve(
-                        coordinator.environment,
+                        context.environment(),
                         replica,
                         self,
                         request,
-                        reply -> coordinator.calls.receive(self, reply));
+                        reply -> context.calls().receive(self, reply));
             } else {
-                coordinator.environment.network().send(owner.node, request);
+                context.environment().network().send(owner.node, request);
             }
         }
     }
@@ -170,7 +178,7 @@ final class WriteBatch implements PeerCalls.Asker {
         for (long left = owner.asked; left != 0; left &= left - 1) {
             requests.add(writes.get(Long.numberOfTrailingZeros(left)).request);
         }
-        return new StoreWrites(id, coordinator.environment.ring().current().epoch(), deadlineNanos, requests);
+        return new StoreWrites(id, context.environment().ring().current().epoch(), deadlineNanos, requests);
     }
 
     // ---- what is answered
@@ -198,13 +206,13 @@ final class WriteBatch implements PeerCalls.Asker {
     }
 
     private void acknowledge(Owner owner, WritesStored reply) {
-        long now = coordinator.now();
+        long now = context.now();
         owner.answeredNanos = now;
         BatchPlaces.forEach(reply.stored() & owner.asked, place -> {
             long bit = 1L << place;
             Write write = writes.get(place);
             // Who asks why a call was slow needs its track.
-            boolean isSlow = (answered & bit) == 0 && coordinator.slowCalls.isSlow(now - write.call.startedNanos());
+            boolean isSlow = (answered & bit) == 0 && context.slowCalls().isSlow(now - write.call.startedNanos());
             if ((kept & bit) == 0 || isSlow) {
                 handOver(owner.node, place, reply.replyTo(place));
             } else {
@@ -225,8 +233,8 @@ final class WriteBatch implements PeerCalls.Asker {
         QuorumRule rule = placement.requirement(write.call.level());
         if (rule.isMetBy(write.holders, placement)) {
             answered |= bit;
-            coordinator.counters.writes++;
-            coordinator.ended();
+            context.counters().countWrite();
+            context.ended();
             Written written = new Written(
                     write.request.cell().version(),
                     rule.counted(write.holders, placement),
@@ -239,7 +247,7 @@ final class WriteBatch implements PeerCalls.Asker {
     private void closeIfEmpty() {
         if (kept == 0 && timer != null) {
             timer.cancel();
-            coordinator.calls.close(id);
+            context.calls().close(id);
         }
     }
 
@@ -248,7 +256,7 @@ final class WriteBatch implements PeerCalls.Asker {
     /** Brings a reply to a write that goes on by itself, from now on at the latest. */
     private void handOver(NodeId from, int place, Message.Reply reply) {
         release(place);
-        coordinator.calls.receive(from, reply);
+        context.calls().receive(from, reply);
     }
 
     /** Has all writes go on by themselves. {@link PeerCalls} brings them what owners still say to the batch. */
@@ -273,20 +281,20 @@ final class WriteBatch implements PeerCalls.Asker {
         track.endedInBatch();
         int silent = placement.all() & ~write.holders & ~placement.own();
         if (silent != 0) {
-            coordinator.lateAcknowledgements.await(
+            context.lateAcknowledgements().await(
                     write.request.id(), track, placement, write.request.cell(), silent, null);
         }
     }
 
     /** With the version that it has: a later one could bury what has been written since. */
     private PendingWrite alone(Write write, TraceRecorder track) {
-        coordinator.ended();
-        return new PendingWrite(coordinator, track, write.call, write.origin, write.call.placement(), false);
+        context.ended();
+        return new PendingWrite(context, track, write.call, write.origin, write.call.placement(), false);
     }
 
     /** Returns a track of what has happened to a write so far. Of an owner that has answered in several messages the last one counts. */
     private TraceRecorder trackOf(Write write) {
-        TraceRecorder track = write.call.track(coordinator);
+        TraceRecorder track = write.call.track(context);
         ReplicaPlan placement = write.call.placement();
         for (Owner owner : owners) {
             int place = placement.placeOf(owner.node);

@@ -1,8 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +17,16 @@ final class WriteBatches {
     /** Of key and value together. Beside the copying of longer ones a message of their own costs little. */
     static final int MAX_WRITE_BYTES = 8 << 10;
 
-    private final Coordinator coordinator;
+    private final CallContext context;
     private final Replica replica;
+    private final Runnable sendReads;
     private @Nullable WriteBatch open;
     private boolean isSendDue;
 
-    WriteBatches(Coordinator coordinator, Replica replica) {
-        this.coordinator = coordinator;
+    WriteBatches(CallContext context, Replica replica, Runnable sendReads) {
+        this.context = context;
         this.replica = replica;
+        this.sendReads = sendReads;
     }
 
     /** Takes a write over, and returns whether it has: not when hints count for it, and not when an owner is away. */
@@ -30,19 +35,19 @@ final class WriteBatches {
         if (call.bytes() > MAX_WRITE_BYTES
                 || call.level().equals(Level.ANY)
                 || ClearMark.isKey(call.key())
-                || coordinator.plans.alive(placement) != placement.all()
+                || context.plans().alive(placement) != placement.all()
                 || !placement.requirement(call.level()).isMetBy(placement.all(), placement)) {
             return false;
         }
         if (open == null) {
-            open = new WriteBatch(coordinator, replica);
+            open = new WriteBatch(context, replica);
         }
         open.add(call);
         if (open.isFull()) {
             send();
         } else if (!isSendDue) {
             isSendDue = true;
-            coordinator.environment.timers().after(Duration.ZERO, () -> {
+            context.timers().after(Duration.ZERO, () -> {
                 isSendDue = false;
                 send();
             });
@@ -61,7 +66,7 @@ final class WriteBatches {
     void send() {
         WriteBatch due = open;
         open = null;
-        coordinator.memoryReads.send();
+        sendReads.run();
         if (due != null) {
             due.send();
         }
@@ -72,6 +77,6 @@ final class WriteBatches {
         if (open != null) {
             send();
         }
-        coordinator.calls.forEach(WriteBatch.class, WriteBatch::releaseAll);
+        context.calls().forEach(WriteBatch.class, WriteBatch::releaseAll);
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.Cell;
@@ -7,7 +7,10 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.Origin;
 import io.murmur.kernel.message.Trace;
-import io.murmur.quorum.TraceRecorder.Caller;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,13 +55,13 @@ record WriteCall(
     }
 
     /** Returns a new track of it, by which it is pending. */
-    TraceRecorder track(Coordinator coordinator) {
-        return new TraceRecorder(coordinator, kind, key, level, placement, startedNanos, deadlineNanos, caller);
+    TraceRecorder track(CallContext context) {
+        return new TraceRecorder(context, kind, key, level, placement, startedNanos, deadlineNanos, caller);
     }
 
     /** Sends it by itself. */
-    void start(Coordinator coordinator, boolean isSloppy) {
-        new PendingWrite(coordinator, track(coordinator), this, origin(coordinator.hybridClock), placement, isSloppy)
+    void start(CallContext context, boolean isSloppy) {
+        new PendingWrite(context, track(context), this, origin(context.hybridClock()), placement, isSloppy)
                 .start();
     }
 }

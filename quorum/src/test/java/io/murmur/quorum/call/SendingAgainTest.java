@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.THIRD;
@@ -8,6 +8,8 @@ import io.murmur.kernel.Level;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerRequest.Write;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.call;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -20,6 +20,8 @@ import io.murmur.kernel.message.PeerRequest.Write;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.message.Trace.Outcome;
 import io.murmur.kernel.ring.Member;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.quorum.common.QuorumStatistics;
 import org.junit.jupiter.api.Test;
 
 /** Atomic operations by any schedule of messages, syncs and crashes. */

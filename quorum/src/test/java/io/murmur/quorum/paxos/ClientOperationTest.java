@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -21,8 +21,10 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.quorum.ChangeFunction.Step;
-import io.murmur.quorum.ClientOperation.Answer;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ClientOperation.Answer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,8 @@ import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.FaultyNodes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,13 +96,13 @@ final class Register extends FaultyNodes {
     }
 
     @Override
-    void run(int steps, boolean withCrashes) {
+    public void run(int steps, boolean withCrashes) {
         super.run(steps, withCrashes);
         assertThat(owners).isEmpty();
     }
 
     @Override
-    void lost(Node node) {
+    public void lost(Node node) {
         pending -= (int) calls.stream()
                 .filter(call -> call.ended == Long.MAX_VALUE && owners.get(call) == node)
                 .count();
@@ -110,7 +112,7 @@ final class Register extends FaultyNodes {
     private final Map<Call, Node> owners = new HashMap<>();
 
     @Override
-    void call() {
+    public void call() {
         for (int count = isCrowded ? random.nextInt(4) : 1; count > 0; count--) {
             callOnce();
         }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.THIRD;
@@ -9,6 +9,7 @@ import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.quorum.Bench;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

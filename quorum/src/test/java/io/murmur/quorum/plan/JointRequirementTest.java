@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import static io.murmur.quorum.Layouts.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,7 @@ import io.murmur.kernel.Level;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.Layouts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -68,7 +69,7 @@ class JointRequirementTest {
             Set<NodeId> named = new HashSet<>();
             for (int place = 0; place < placement.size(); place++) {
                 if ((places & (1 << place)) != 0) {
-                    named.add(placement.owners.get(place));
+                    named.add(placement.node(place));
                 }
             }
             return named;
@@ -210,7 +211,7 @@ class JointRequirementTest {
                 further != 0;
                 further = requirement.closer(have, possible & ~have, order, placement)) {
             assertThat(further & (have | ~possible)).isZero();
-            assertThat(Integer.bitCount(further)).isLessThanOrEqualTo(placement.lists.length);
+            assertThat(Integer.bitCount(further)).isLessThanOrEqualTo(placement.listCount());
             have |= further;
         }
 
@@ -266,12 +267,12 @@ class JointRequirementTest {
 
         Set<NodeId> union = new HashSet<>(change.current);
         union.addAll(change.next);
-        assertThat(placement.owners).doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(union);
-        assertThat(placement.owners.subList(0, change.current.size())).isEqualTo(change.current);
+        assertThat(placement.owners()).doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(union);
+        assertThat(placement.owners().subList(0, change.current.size())).isEqualTo(change.current);
         boolean areOne = new HashSet<>(change.current).equals(new HashSet<>(change.next));
-        assertThat(placement.lists).hasSize(areOne ? 1 : 2);
-        assertThat(change.named(placement.lists[0])).isEqualTo(new HashSet<>(change.current));
-        assertThat(change.named(placement.lists[placement.lists.length - 1])).isEqualTo(new HashSet<>(change.next));
-        assertThat(placement.epoch).isEqualTo(2);
+        assertThat(placement.listCount()).isEqualTo(areOne ? 1 : 2);
+        assertThat(change.named(placement.list(0))).isEqualTo(new HashSet<>(change.current));
+        assertThat(change.named(placement.list(placement.listCount() - 1))).isEqualTo(new HashSet<>(change.next));
+        assertThat(placement.epoch()).isEqualTo(2);
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

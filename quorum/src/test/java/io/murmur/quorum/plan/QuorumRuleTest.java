@@ -1,9 +1,10 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.Level;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.Layouts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,8 +55,8 @@ class QuorumRuleTest {
         }
 
         private String regionOf(int place) {
-            for (int region = 0; region < placement.regionMasks.length; region++) {
-                if ((placement.regionMasks[region] & (1 << place)) != 0) {
+            for (int region = 0; region < placement.regionCount(); region++) {
+                if ((placement.region(region) & (1 << place)) != 0) {
                     return "r" + region;
                 }
             }
@@ -82,8 +83,8 @@ class QuorumRuleTest {
                     Ring ring = Layouts.ring(a, b, c);
                     ReplicaPlan placement = Layouts.placement(ring, 1);
                     Map<String, Integer> regions = new HashMap<>();
-                    for (int region = 0; region < placement.regionMasks.length; region++) {
-                        regions.put("r" + region, Integer.bitCount(placement.regionMasks[region]));
+                    for (int region = 0; region < placement.regionCount(); region++) {
+                        regions.put("r" + region, Integer.bitCount(placement.region(region)));
                     }
                     assertThat(regions).containsEntry("r0", a);
                     assertThat(placement.size()).isEqualTo(a + b + c);

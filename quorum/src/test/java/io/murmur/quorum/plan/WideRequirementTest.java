@@ -1,8 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.quorum.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.Level;
+import io.murmur.quorum.Layouts;
 import java.util.Random;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

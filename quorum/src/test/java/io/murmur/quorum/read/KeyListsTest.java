@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.SELF;
@@ -15,6 +15,7 @@ import io.murmur.kernel.message.SyncReply;
 import io.murmur.kernel.message.SyncReply.Head;
 import io.murmur.kernel.message.SyncRequest.Heads;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

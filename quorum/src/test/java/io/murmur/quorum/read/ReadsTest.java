@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -19,6 +19,8 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.PeerRequest.Read;
 import io.murmur.kernel.message.PeerRequest.ReadDigest;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

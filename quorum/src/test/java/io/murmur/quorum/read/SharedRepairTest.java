@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.read;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -20,6 +20,8 @@ import io.murmur.kernel.message.PeerRequest.Prepare;
 import io.murmur.kernel.message.PeerRequest.ReadDigest;
 import io.murmur.kernel.message.PeerRequest.Write;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

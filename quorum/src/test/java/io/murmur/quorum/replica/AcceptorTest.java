@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -23,6 +23,7 @@ import io.murmur.kernel.message.PeerReply.Refused;
 import io.murmur.kernel.message.PeerReply.Standing;
 import io.murmur.kernel.message.PeerReply.WriteReply;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.quorum.Bench;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

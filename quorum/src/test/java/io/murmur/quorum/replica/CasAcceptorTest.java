@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -9,6 +9,7 @@ import io.murmur.kernel.Clock;
 import io.murmur.kernel.data.HybridClock;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
+import io.murmur.quorum.Bench;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -28,6 +28,8 @@ import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.PeerRequest.Accept;
 import io.murmur.kernel.message.PeerRequest.Prepare;
 import io.murmur.kernel.message.PeerRequest.Write;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.paxos.ChangeFunction;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -468,7 +470,7 @@ class SentTwiceTest {
     @Test
     void aPlainWriteCanHaveHiddenAnOperationOnlyWhenItCameHardlyBefore() {
         Version name = version(NOW, SECOND);
-        long oldest = NOW - PreparedBallot.MOST_BEHIND_MILLIS;
+        long oldest = NOW - CasAcceptor.MOST_BEHIND_MILLIS;
 
         write(cell(version(oldest - 1, THIRD)), null);
         assertThat(forgotten(name)).isEmpty();

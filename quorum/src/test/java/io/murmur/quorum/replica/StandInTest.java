@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.replica;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -17,6 +17,8 @@ import io.murmur.kernel.message.PeerReply.Refused;
 import io.murmur.kernel.message.PeerRequest.Hint;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import org.junit.jupiter.api.Test;
 
 /** What a node that is no owner answers to a coordinator that asks it to stand in for one. */

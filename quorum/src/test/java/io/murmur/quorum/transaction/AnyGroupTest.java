@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,9 @@ import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.FaultyNodes;
+import io.murmur.quorum.paxos.CasOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,10 +72,10 @@ class AnyGroupTest {
         abstract void begin();
 
         @Override
-        void lost(Node node) {}
+        public void lost(Node node) {}
 
         @Override
-        void call() {
+        public void call() {
             if (!hasBegun) {
                 hasBegun = true;
                 begin();
@@ -96,7 +99,7 @@ class AnyGroupTest {
         }
 
         @Override
-        void begin() {
+        public void begin() {
             long deadline = time.nanos() + 1_000_000_000L;
             GroupFunction<List<Boolean>> change = (current, now) -> {
                 Cell.Live changed = new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, Bench.bytes("changed"));
@@ -152,7 +155,7 @@ class AnyGroupTest {
         }
 
         @Override
-        void begin() {
+        public void begin() {
             Node node = anyNode();
             for (int call = 0; call < CALLS; call++) {
                 int added = call == REFUSED ? Limits.DEFAULT.maxValueBytes() : 1;
@@ -204,7 +207,7 @@ class AnyGroupTest {
         }
 
         @Override
-        void begin() {
+        public void begin() {
             Node node = anyNode();
             for (int call = 0; call < CALLS; call++) {
                 GroupFunction<Integer> change = (current, now) -> {
@@ -241,6 +244,6 @@ class AnyGroupTest {
         many.run(400, false);
 
         assertThat(many.answered).isEqualTo(InTurns.CALLS);
-        assertThat(many.longestTurn).isEqualTo(GroupChange.MOST_KEYS / 2);
+        assertThat(many.longestTurn).isEqualTo(GroupChanges.MOST_KEYS / 2);
     }
 }

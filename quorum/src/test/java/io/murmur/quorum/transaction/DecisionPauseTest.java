@@ -1,10 +1,13 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.FaultyNodes;
+import io.murmur.quorum.paxos.CasOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -44,10 +47,10 @@ class DecisionPauseTest {
         }
 
         @Override
-        void lost(Node node) {}
+        public void lost(Node node) {}
 
         @Override
-        void call() {
+        public void call() {
             if (changing < 2) {
                 change();
             }
@@ -95,7 +98,7 @@ class DecisionPauseTest {
         }
 
         @Override
-        void calmDown() {
+        public void calmDown() {
             nodes.values().forEach(node -> node.shard.decisionPause().end());
             super.calmDown();
         }
@@ -158,10 +161,10 @@ class DecisionPauseTest {
         }
 
         @Override
-        void call() {}
+        public void call() {}
 
         @Override
-        void lost(Node node) {}
+        public void lost(Node node) {}
     }
 
     @Test

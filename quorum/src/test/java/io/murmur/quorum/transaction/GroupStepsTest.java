@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,10 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.ReservedKey;
 import io.murmur.kernel.data.Version;
-import io.murmur.quorum.ChangeFunction.Step;
-import io.murmur.quorum.GroupSteps.Fate;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
+import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.quorum.transaction.GroupSteps.Fate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,10 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.FaultyNodes;
+import io.murmur.quorum.paxos.CasOutcome;
+import io.murmur.quorum.paxos.ChangeFunction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -81,12 +85,12 @@ final class Ledgers extends FaultyNodes {
     }
 
     @Override
-    void lost(Node node) {
+    public void lost(Node node) {
         waiting.values().removeIf(node::equals);
     }
 
     @Override
-    void call() {
+    public void call() {
         Node node = anyNode();
         if (node.isDown || waiting.size() >= MOST_AT_ONCE) {
             return;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.paxos.GroupLock;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -20,6 +20,7 @@ import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest.Prepare;
 import io.murmur.kernel.message.PeerRequest.Write;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.Bench;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -15,6 +15,8 @@ import io.murmur.kernel.message.Failure.Effect;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest.Write;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.quorum.write;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
@@ -25,6 +25,8 @@ import io.murmur.kernel.message.StoreWrites;
 import io.murmur.kernel.message.Trace;
 import io.murmur.kernel.message.WritesStored;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

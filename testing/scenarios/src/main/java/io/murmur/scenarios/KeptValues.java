@@ -1,12 +1,12 @@
 package io.murmur.scenarios;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.engine.Engine;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.TrackingMessage.Change;
-import io.murmur.quorum.ChangeTracker;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineSettings;
@@ -39,10 +40,9 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.membership.PartitionSyncs;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.KeysCall;
-import io.murmur.quorum.KeysOutcome;
-import io.murmur.quorum.QuorumSettings;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
@@ -428,7 +428,7 @@ final class MurmurProcess implements SimulatedProcess {
                         .sum(),
                 "values evicted",
                 engine.shards().stream()
-                        .flatMap(shard -> shard.quorum().cacheUses().values().stream())
+                        .flatMap(shard -> shard.cache().uses().values().stream())
                         .mapToLong(CacheUse::evicted)
                         .sum());
     }

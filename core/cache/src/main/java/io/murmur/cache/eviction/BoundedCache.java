@@ -1,10 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
+import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.quorum.ShardSample.Value;
+import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import io.murmur.kernel.data.Key;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import java.util.Map;
 import java.util.Set;

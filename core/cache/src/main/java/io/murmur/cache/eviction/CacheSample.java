@@ -1,6 +1,6 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
-import io.murmur.quorum.ShardSample.Value;
+import io.murmur.cache.eviction.ShardSample.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
+import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.data.ReservedKey;
-import io.murmur.quorum.ShardSample.Value;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;

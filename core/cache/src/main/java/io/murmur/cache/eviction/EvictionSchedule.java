@@ -1,8 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -32,8 +35,8 @@ final class EvictionSchedule {
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final Evictions evictions;
-    private final CallLimits limits;
-    private final QuorumCounters counters;
+    private final QuorumShard quorum;
+    private final HitCounters counters;
     private final BudgetShares shares;
     private final Map<String, BoundedCache> caches = new TreeMap<>();
     private boolean hasBegun;
@@ -45,13 +48,13 @@ final class EvictionSchedule {
             QuorumEnvironment environment,
             QuorumSettings settings,
             Evictions evictions,
-            CallLimits limits,
-            QuorumCounters counters,
+            QuorumShard quorum,
+            HitCounters counters,
             BudgetShares shares) {
         this.environment = environment;
         this.settings = settings;
         this.evictions = evictions;
-        this.limits = limits;
+        this.quorum = quorum;
         this.counters = counters;
         this.shares = shares;
     }
@@ -64,14 +67,14 @@ final class EvictionSchedule {
                 caches.put(cache.name(), new BoundedCache(cache, environment, evictions));
             } else if (known != null && !known.settings().equals(cache)) {
                 known.adopt(cache);
-                limits.setFull(cache.name(), false);
+                quorum.setFull(cache.name(), false);
             }
         }
         caches.keySet().removeIf(name -> {
             CacheSettings now = settings.caches().get(name);
             boolean isBounded = now != null && settings.caches().isBounded(now);
             if (!isBounded) {
-                limits.setFull(name, false);
+                quorum.setFull(name, false);
             }
             return !isBounded;
         });
@@ -173,7 +176,7 @@ final class EvictionSchedule {
                 double usedByAll = Math.max(shares.used(name), shares.used(BudgetShares.OF_NODE));
                 counters.budget(name, one.entries() / usedByAll * partitions.timesRead());
             }
-            limits.setFull(name, one.isFull(node));
+            quorum.setFull(name, one.isFull(node));
             one.evict(found, sampledNanos, node);
         });
     }

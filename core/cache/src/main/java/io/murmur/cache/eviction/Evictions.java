@@ -1,14 +1,19 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
+import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Storage;
 import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.Ring;
-import io.murmur.quorum.ShardSample.Value;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.paxos.CasOutcome;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -44,20 +49,12 @@ final class Evictions {
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
-    private final Coordinator coordinator;
-    private final Replica replica;
-    private int underWay;
+    private final QuorumShard quorum;
 
-    Evictions(QuorumEnvironment environment, QuorumSettings settings, Coordinator coordinator, Replica replica) {
+    Evictions(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum) {
         this.environment = environment;
         this.settings = settings;
-        this.coordinator = coordinator;
-        this.replica = replica;
-    }
-
-    /** Returns how many atomic operations are under way. */
-    int underWay() {
-        return underWay;
+        this.quorum = quorum;
     }
 
     /**
@@ -71,9 +68,9 @@ final class Evictions {
         for (int partition = 0; partition < ring.partitions(); partition++) {
             if (settings.isOwn(partition) && !ring.isMoving(partition)) {
                 int firstSlot = ring.firstSlot(partition);
-                ReplicaPlan plan = coordinator.plans.placement(firstSlot, cache.replicas());
-                if (plan.self >= 0
-                        && (isForAll || Integer.numberOfTrailingZeros(coordinator.plans.alive(plan)) == plan.self)) {
+                ReplicaPlan plan = quorum.plans().placement(firstSlot, cache.replicas());
+                if (plan.self() >= 0
+                        && (isForAll || Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self())) {
                     slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
                 }
             }
@@ -90,24 +87,11 @@ final class Evictions {
                 .filter(partition -> !ring.isMoving(partition))
                 .forEach(partition -> {
                     int firstSlot = ring.firstSlot(partition);
-                    mark(
+                    quorum.writeUnacknowledged(
                             ClearMark.key(cache.name(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
                             ClearMark.evicting(upToTimestamp),
-                            coordinator.plans.placement(firstSlot, cache.replicas()));
+                            quorum.plans().placement(firstSlot, cache.replicas()));
                 });
-    }
-
-    private void mark(Key key, Cell mark, ReplicaPlan plan) {
-        int alive = coordinator.plans.alive(plan);
-        for (int place = 0; place < plan.size(); place++) {
-            PeerRequest.Write write =
-                    new PeerRequest.Write(coordinator.calls.nextId(), plan.epoch, deadlineNanos(), key, mark);
-            if (place == plan.self) {
-                replica.handle(environment.self(), write, ignored -> {});
-            } else if ((alive & (1 << place)) != 0) {
-                environment.network().send(plan.owners.get(place), write);
-            }
-        }
     }
 
     /**
@@ -180,17 +164,8 @@ final class Evictions {
             then.accept(false);
             return;
         }
-        // The version has to be of now. A ballot that was prepared with the change before is as old as the value.
-        coordinator.leases.drop(key);
-        underWay++;
-        coordinator.change(key, coordinator.now(), deadlineNanos(), change, null, outcome -> {
-            underWay--;
-            then.accept(outcome instanceof CasOutcome.Done<Boolean> done && done.answer());
-        });
-    }
-
-    private long deadlineNanos() {
-        return environment.clock().monotonicNanos() + settings.writeTimeout().toNanos();
+        quorum.changeInBackground(
+                key, change, outcome -> then.accept(outcome instanceof CasOutcome.Done<Boolean> done && done.answer()));
     }
 
     /** Work on many values, some at a time, behind whatever else there is to do. */

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.Clock;

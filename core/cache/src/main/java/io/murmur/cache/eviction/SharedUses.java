@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
@@ -6,6 +6,10 @@ import io.murmur.kernel.Uses;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.PeerRequest;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ReplicaPlans;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,36 +22,43 @@ final class SharedUses {
     /** Of later reads one in so many is told of: an owner that has restarted knows no uses. */
     private static final int REMIND_EVERY = 64;
 
-    private SharedUses() {}
+    private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
+    private final ReplicaPlans plans;
+
+    SharedUses(QuorumEnvironment environment, QuorumSettings settings, ReplicaPlans plans) {
+        this.environment = environment;
+        this.settings = settings;
+        this.plans = plans;
+    }
 
     /**
      * Tells of a read, if it has found a value, in a cache that evicts by use.
      *
      * @param asked places of the owners that know of it
      */
-    static void share(Coordinator coordinator, Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {
+    void share(Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {
         if (!(found instanceof Cell.Live)
                 || Cell.isGhost(found)
-                || !isEvictedByUse(coordinator.settings.caches(), key)) {
+                || !isEvictedByUse(settings.caches(), key)) {
             return;
         }
-        QuorumEnvironment environment = coordinator.environment;
-        int alive = coordinator.plans.alive(plan);
-        int unaware = (plan.self < 0 ? Integer.lowestOneBit(alive) : alive & ~(1 << plan.self)) & ~asked;
+        int alive = plans.alive(plan);
+        int unaware = (plan.self() < 0 ? Integer.lowestOneBit(alive) : alive & ~(1 << plan.self())) & ~asked;
         if (unaware == 0
                 || (environment.storage().uses().of(key).uses() == Uses.MAX_USES
                         && environment.random().nextInt(REMIND_EVERY) != 0)) {
             return;
         }
         long deadlineNanos = environment.clock().monotonicNanos()
-                + coordinator.settings.readTimeout().toNanos();
+                + settings.readTimeout().toNanos();
         for (int place = 0; place < plan.size(); place++) {
             if ((unaware & (1 << place)) != 0) {
                 environment
                         .network()
                         .send(
-                                plan.owners.get(place),
-                                new PeerRequest.ReadDigest(coordinator.calls.nextId(), plan.epoch, deadlineNanos, key));
+                                plan.node(place),
+                                new PeerRequest.ReadDigest(environment.calls().nextId(), plan.epoch(), deadlineNanos, key));
             }
         }
     }

@@ -1,5 +1,6 @@
-package io.murmur.quorum;
+package io.murmur.cache.expiry;
 
+import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.CellObserver;
 import io.murmur.kernel.KeyEvent;
@@ -10,6 +11,10 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientReply;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.ring.Slots;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,7 +57,7 @@ public final class Expiries implements CellObserver {
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
-    private final Coordinator coordinator;
+    private final QuorumShard quorum;
     private final ChangeReporter reporter;
     private final TreeSet<Due> dues =
             new TreeSet<>(Comparator.comparingLong(Due::atMillis).thenComparing(Due::key));
@@ -78,10 +83,10 @@ public final class Expiries implements CellObserver {
     private record Due(long atMillis, Key key, boolean isOthers) {}
 
     /** @param reporter knows which caches are followed, and is told of their expiries */
-    Expiries(QuorumEnvironment environment, QuorumSettings settings, Coordinator coordinator, ChangeReporter reporter) {
+    public Expiries(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, ChangeReporter reporter) {
         this.environment = environment;
         this.settings = settings;
-        this.coordinator = coordinator;
+        this.quorum = quorum;
         this.reporter = reporter;
     }
 
@@ -91,7 +96,7 @@ public final class Expiries implements CellObserver {
     }
 
     /** Begins or ends, as the caches and their followers say now. */
-    void cachesChanged() {
+    public void cachesChanged() {
         Set<String> former = wanted;
         wanted = settings.caches().all().stream()
                 .filter(cache -> cache.events().contains(KeyEvent.EXPIRED) || reporter.reportsExpiriesOf(cache.name()))
@@ -217,8 +222,8 @@ public final class Expiries implements CellObserver {
     }
 
     private void look(Due due, CacheSettings cache) {
-        ReplicaPlan plan = coordinator.plans.placement(due.key(), cache.replicas());
-        boolean isFirst = plan.self >= 0 && Integer.numberOfTrailingZeros(coordinator.plans.alive(plan)) == plan.self;
+        ReplicaPlan plan = quorum.plans().placement(due.key(), cache.replicas());
+        boolean isFirst = plan.self() >= 0 && Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
         if (isFirst) {
             environment.storage().read(due.key(), held -> {
                 // What has been cleared or evicted meanwhile did not expire.
@@ -226,7 +231,7 @@ public final class Expiries implements CellObserver {
                     ask(due);
                 }
             });
-        } else if (plan.self >= 0 && !due.isOthers()) {
+        } else if (plan.self() >= 0 && !due.isOthers()) {
             add(new Due(due.atMillis() + TAKE_OVER_AFTER.toMillis(), due.key(), true));
         }
     }
@@ -235,7 +240,7 @@ public final class Expiries implements CellObserver {
         asked++;
         long now = environment.clock().monotonicNanos();
         long deadlineNanos = now + settings.readTimeout().toNanos();
-        coordinator.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Level.QUORUM), now, reply -> {
+        quorum.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Level.QUORUM), now, reply -> {
             asked--;
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Value value) {

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.data.Cell;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
@@ -9,6 +9,7 @@ import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.Failure;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.common.QuorumFailures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -68,7 +69,7 @@ public final class ChangeJournals {
         String cache = asked.cache();
         CacheSettings settings = caches.get(cache);
         if (settings == null) {
-            then.accept(new ClientReply.Failed(Replica.unknownCache(cache)));
+            then.accept(new ClientReply.Failed(QuorumFailures.unknownCache(cache)));
             return;
         }
         if (asked.refusesEviction()

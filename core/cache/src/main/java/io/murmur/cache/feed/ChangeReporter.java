@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.CellObserver;
@@ -16,6 +16,10 @@ import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
 import io.murmur.kernel.ring.Slots;
 import io.murmur.kernel.wire.PackedChanges;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.paxos.GroupLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +46,7 @@ public final class ChangeReporter implements CellObserver {
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
-    private final Replica replica;
+    private final QuorumShard quorum;
     private final List<Listener> listeners = new ArrayList<>();
 
     /**
@@ -52,14 +56,14 @@ public final class ChangeReporter implements CellObserver {
      */
     private record Asker(NodeId node, long id) {}
 
-    ChangeReporter(QuorumEnvironment environment, QuorumSettings settings, Replica replica) {
+    public ChangeReporter(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum) {
         this.environment = environment;
         this.settings = settings;
-        this.replica = replica;
+        this.quorum = quorum;
     }
 
     /** Has a node be told of changes from now on, and returns whether it had not asked for that lately. */
-    boolean receive(NodeId from, TrackingMessage.Track track) {
+    public boolean receive(NodeId from, TrackingMessage.Track track) {
         Asker asker = new Asker(from, track.id());
         Listener listener = listeners.stream()
                 .filter(one -> one.asker.equals(asker))
@@ -78,14 +82,14 @@ public final class ChangeReporter implements CellObserver {
     }
 
     /** Returns whether some node is to be told when values of a cache expire. */
-    boolean reportsExpiriesOf(String cache) {
+    public boolean reportsExpiriesOf(String cache) {
         return listeners.stream()
                 .anyMatch(listener ->
                         listener.isForFollowers && !listener.hasLapsed() && listener.caches.contains(cache));
     }
 
     /** Reports that a key's value has expired. */
-    void expired(Key key) {
+    public void expired(Key key) {
         for (Listener listener : listeners) {
             if (listener.isForFollowers && listener.caches.contains(key.cache())) {
                 listener.noteExpired(key);
@@ -130,7 +134,7 @@ public final class ChangeReporter implements CellObserver {
         if (ClearMark.isKey(key)
                 || cell.weightBytes() > MAX_VALUE_BYTES
                 || GroupLock.of(cell) != null
-                || replica.isUnsettled(key, cell)) {
+                || quorum.isUnsettled(key, cell)) {
             return null;
         }
         return new Held(Digest.of(cell).checksum(), sendsCell(key, asker) ? cell : null);

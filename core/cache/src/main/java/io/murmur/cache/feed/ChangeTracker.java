@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
@@ -14,6 +14,8 @@ import io.murmur.kernel.message.TrackingMessage.Change;
 import io.murmur.kernel.ring.Member;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -299,7 +301,7 @@ public final class ChangeTracker {
             cellBytes += known.cellBytes();
             Version news = known.newestUntold() == null ? null : news(change.key(), known);
             if (news != null) {
-                known.told = news;
+                known.markNotified(news);
                 told.add(new Change(change.key(), news));
             }
         }
@@ -310,7 +312,7 @@ public final class ChangeTracker {
     private @Nullable KeyReports reportsOf(Key key, long nowNanos) {
         KeyReports known = reports.get(key);
         Ring ring = rings.get();
-        if (ring == null || (known != null && known.plan.ring.epoch() == ring.epoch())) {
+        if (ring == null || (known != null && known.isPlannedFor(ring))) {
             return known;
         }
         CacheSettings cache = settings.getToClear(ClearMark.cacheOf(key.cache()));
@@ -319,7 +321,7 @@ public final class ChangeTracker {
             known = new KeyReports(nowNanos, plan);
             reports.put(key, known);
         }
-        known.plan = plan;
+        known.replan(plan);
         return known;
     }
 
@@ -343,7 +345,7 @@ public final class ChangeTracker {
         if (cache == null) {
             return null;
         }
-        ReplicaPlan plan = known.plan;
+        ReplicaPlan plan = known.plan();
         QuorumRule read = plan.requirement(isForFollowers ? Level.QUORUM : cache.readLevel());
         Version news = null;
         for (int i = 0; i < known.size(); i++) {
@@ -361,7 +363,7 @@ public final class ChangeTracker {
     private int withoutIt(KeyReports known, Version version, ReplicaPlan plan) {
         int places = 0;
         for (int place = 0; place < plan.size(); place++) {
-            NodeId owner = plan.owners.get(place);
+            NodeId owner = plan.node(place);
             if (!known.holds(owner, version) && (!isOpen || streams.hearsAnyOf(owner))) {
                 places |= 1 << place;
             }
@@ -370,7 +372,7 @@ public final class ChangeTracker {
     }
 
     private ReplicaPlan plan(Ring ring, Key key, int replicas) {
-        if (plans == null || plans.ring.epoch() != ring.epoch()) {
+        if (plans == null || !plans.isFor(ring)) {
             plans = new SharedPlans(ring, self);
         }
         return plans.of(key.slot(), replicas);
@@ -397,7 +399,7 @@ public final class ChangeTracker {
             }
             KeyReports known = reportsOf(write.key(), clock.monotonicNanos());
             if (known != null && known.isNews(write.version()) && !mayBeMissed(write)) {
-                known.told = write.version();
+                known.markNotified(write.version());
                 told.add(new Change(write.key(), write.version()));
             }
         }
@@ -412,7 +414,7 @@ public final class ChangeTracker {
             return true;
         }
         ReplicaPlan plan = plan(ring, write.key(), cache.replicas());
-        return plan.lists.length > 1
+        return plan.isJoint()
                 || plan.size() - write.owners()
                         >= plan.requirement(cache.readLevel()).requiredOwners();
     }
@@ -453,7 +455,7 @@ public final class ChangeTracker {
         while (eldest.hasNext()) {
             Map.Entry<Key, KeyReports> entry = eldest.next();
             KeyReports known = entry.getValue();
-            if (now - known.sinceNanos < SETTLING.toNanos()) {
+            if (known.ageNanos(now) < SETTLING.toNanos()) {
                 break;
             }
             eldest.remove();

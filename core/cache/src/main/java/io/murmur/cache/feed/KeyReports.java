@@ -1,9 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Version;
 import io.murmur.kernel.message.TrackingMessage.Held;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +16,13 @@ final class KeyReports {
     private static final int USUAL_OWNERS = 3;
 
     /** When the first report came, on the monotonic clock. */
-    final long sinceNanos;
+    private final long sinceNanos;
 
     /** Its owners, by the ring of the last report. */
-    ReplicaPlan plan;
+    private ReplicaPlan plan;
 
     /** The newest version that listeners have been told. */
-    @Nullable
-    Version told;
+    private @Nullable Version told;
 
     private NodeId[] owners = new NodeId[USUAL_OWNERS];
     private Version[] versions = new Version[USUAL_OWNERS];
@@ -40,6 +41,30 @@ final class KeyReports {
     KeyReports(long sinceNanos, ReplicaPlan plan) {
         this.sinceNanos = sinceNanos;
         this.plan = plan;
+    }
+
+    /** Returns the nanoseconds since the first report. */
+    long ageNanos(long nowNanos) {
+        return nowNanos - sinceNanos;
+    }
+
+    ReplicaPlan plan() {
+        return plan;
+    }
+
+    /** Returns whether the plan was made for a ring of the same epoch as {@code ring}. */
+    boolean isPlannedFor(Ring ring) {
+        return plan.ring().epoch() == ring.epoch();
+    }
+
+    /** Switches to the replicas of a newer ring. */
+    void replan(ReplicaPlan newPlan) {
+        plan = newPlan;
+    }
+
+    /** Records that the listeners have been notified of {@code version}. */
+    void markNotified(Version version) {
+        told = version;
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;

@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.Clock;
 import io.murmur.kernel.Level;
@@ -127,13 +127,13 @@ final class ReportedReads {
         Cell cell = known == null ? null : known.cell();
         if (known == null
                 || cell == null
-                || known.plan.ring.epoch() != ring.epoch()
-                || known.plan.lists.length > 1
+                || !known.isPlannedFor(ring)
+                || known.plan().isJoint()
                 || (doubtedIn != null && doubtedIn[key.slot()] >= known.heldIn())) {
             return null;
         }
         int holders = known.holdersAmong(answered);
-        return known.plan.requirement(Level.QUORUM).isMetBy(holders, known.plan)
+        return known.plan().requirement(Level.QUORUM).isMetBy(holders, known.plan())
                 ? new ClientReply.Value(Cell.visible(cell, nowMillis), cell.version(), Integer.bitCount(holders))
                 : null;
     }

@@ -1,7 +1,8 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Map;
 /** Plans of one ring for who only counts owners: partitions with the same owners share one, which so stays in the processor's cache. Its partition is any of them. */
 final class SharedPlans {
 
-    final Ring ring;
+    private final Ring ring;
 
     private final NodeId self;
     private final Map<List<List<NodeId>>, ReplicaPlan> byOwners = new HashMap<>();
@@ -21,6 +22,11 @@ final class SharedPlans {
         this.ring = ring;
         this.self = self;
         this.plans = new ReplicaPlan[ring.replicas() + 1][ring.partitions()];
+    }
+
+    /** Returns whether these plans were made for a ring of the same epoch as {@code other}. */
+    boolean isFor(Ring other) {
+        return ring.epoch() == other.epoch();
     }
 
     /** Returns the owners of a slot for a cache of so many replicas. */

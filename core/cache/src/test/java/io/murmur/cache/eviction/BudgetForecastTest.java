@@ -1,4 +1,4 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -7,6 +7,7 @@ import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
+import io.murmur.quorum.Bench;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class BudgetForecastTest {
 
     @Test
     void whatIsNotThereIsFoundWithNoBudget() {
-        QuorumCounters counters = new QuorumCounters();
+        HitCounters counters = new HitCounters();
         counters.budget("cache", 4);
         Version version = new Version(7, Bench.SELF);
         Map<String, Cell> met = Map.of(

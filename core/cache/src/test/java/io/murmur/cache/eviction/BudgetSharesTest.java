@@ -1,9 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.murmur.quorum.BudgetShares.Claim;
+import io.murmur.cache.eviction.BudgetShares.Claim;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.kernel.CacheBudget.Eviction;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
-import io.murmur.quorum.ShardSample.Value;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.SELF;
 import static io.murmur.quorum.Bench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.CacheBench;
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
@@ -18,6 +19,9 @@ import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.message.PeerReply;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +37,8 @@ class EvictionsTest {
     private static final Duration TWO_LOOKS = Duration.ofMillis(2_500);
     private static final int VALUES = 4;
 
-    private final Bench bench =
-            new Bench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", small()), Bench.SHARD));
+    private final CacheBench bench =
+            new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", small()), Bench.SHARD));
 
     private static CacheSettings small() {
         return CacheSettings.named("small")
@@ -91,7 +95,7 @@ class EvictionsTest {
     @Test
     void aBudgetThatIsGivenLaterCountsFromThenOn() {
         Caches caches = Caches.of(Map.of("small", CacheSettings.named("small")));
-        Bench later = new Bench(Layouts.ring(3), settings -> QuorumSettings.of(caches, Bench.SHARD));
+        CacheBench later = new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(caches, Bench.SHARD));
         later.storage.held.putAll(heldBy(hold(SELF)));
         later.storage.isInMemory = true;
         later.adopt(later.ring);
@@ -117,7 +121,7 @@ class EvictionsTest {
         for (CacheBudget.Eviction eviction : CacheBudget.Eviction.values()) {
             CacheSettings cache =
                     CacheSettings.named("small").within(new CacheBudget(Long.MAX_VALUE, Long.MAX_VALUE, eviction));
-            Bench other = new Bench(
+            CacheBench other = new CacheBench(
                     Layouts.ring(3),
                     settings -> QuorumSettings.of(Caches.of(Map.of("small", cache), half), Bench.SHARD));
             other.storage.held.putAll(bench.storage.held);
@@ -178,7 +182,7 @@ class EvictionsTest {
     /** Returns what is to be accepted for a value with a time to live that is too much, when the second owner holds this for its key. */
     private Cell evictedWhereAnotherHolds(UnaryOperator<Cell.Live> held) {
         CacheSettings cache = small().within(new CacheBudget(Long.MAX_VALUE, 1, CacheBudget.Eviction.TTL));
-        Bench other = new Bench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
+        CacheBench other = new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
         Key key = hold(SELF).get(0);
         Cell.Live expiring =
                 new Cell.Live(new Version(timestampOf(key), SELF), Bench.WALL_MILLIS + 60_000, new byte[9]);
@@ -222,7 +226,7 @@ class EvictionsTest {
     @Test
     void aValueThatGetsRoundAfterRoundIsTheYoungestEachTime() {
         CacheSettings cache = small().within(new CacheBudget(Long.MAX_VALUE, VALUES - 1, CacheBudget.Eviction.LRU));
-        Bench alone = new Bench(Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
+        CacheBench alone = new CacheBench(Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
         List<Key> keys = hold(SELF);
         alone.storage.held.putAll(heldBy(keys));
         keys.forEach(key -> alone.storage.used.add(new Uses.Used(key, Uses.MAX_USES, true)));
@@ -247,18 +251,18 @@ class EvictionsTest {
     @Test
     void aCacheThatIsMadeAnewHasNoHitsOfTheFormerOne() {
         Caches caches = Caches.of(Map.of());
-        Bench other = new Bench(Layouts.ring(3), settings -> QuorumSettings.of(caches, Bench.SHARD));
+        CacheBench other = new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(caches, Bench.SHARD));
         other.storage.isInMemory = true;
         caches.adopt(other.ring.with(List.of(CacheSettings.named("small")), List.of()));
         other.call(new ClientRequest.Get(1, 1, other.inFiveSeconds(), Key.of("small", "key"), Level.ONE));
         other.adopt(other.ring);
-        assertThat(other.shard.cacheUses().values())
+        assertThat(other.cache.uses().values())
                 .extracting(CacheUse::misses)
                 .containsExactly(1L);
 
         caches.adopt(other.ring);
         other.adopt(other.ring);
 
-        assertThat(other.shard.cacheUses()).isEmpty();
+        assertThat(other.cache.uses()).isEmpty();
     }
 }

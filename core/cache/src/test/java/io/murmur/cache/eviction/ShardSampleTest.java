@@ -1,10 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.data.Version;
+import io.murmur.quorum.Bench;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,17 @@
-package io.murmur.quorum;
+package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.CacheBench;
 import io.murmur.kernel.CacheBudget;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Level;
 import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.ClientRequest;
 import io.murmur.kernel.ring.Ring;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +29,8 @@ class ShardedForecastTest {
 
     private final Ring ring = Layouts.ring(1);
     private final BudgetShares shares = new BudgetShares();
-    private final List<Bench> shards = IntStream.range(0, SHARDS)
-            .mapToObj(shard -> new Bench(
+    private final List<CacheBench> shards = IntStream.range(0, SHARDS)
+            .mapToObj(shard -> new CacheBench(
                     ring,
                     settings -> QuorumSettings.of(Map.of("cache", CACHE), shard).withShards(SHARDS),
                     1,
@@ -34,7 +38,7 @@ class ShardedForecastTest {
                     shares))
             .toList();
 
-    private Bench shardOf(Key key) {
+    private CacheBench shardOf(Key key) {
         return shards.get(ring.partitionOf(key.slot()) % SHARDS);
     }
 
@@ -54,13 +58,13 @@ class ShardedForecastTest {
 
         for (int round = 0; round < 2; round++) {
             for (Key key : keys.subList(0, read)) {
-                Bench shard = shardOf(key);
+                CacheBench shard = shardOf(key);
                 shard.call(new ClientRequest.Get(1, 1, shard.inFiveSeconds(), key, Level.ONE));
             }
         }
 
         CacheUse ofNode = shards.stream()
-                .flatMap(shard -> shard.shard.cacheUses().values().stream())
+                .flatMap(shard -> shard.cache.uses().values().stream())
                 .reduce(CacheUse.NONE, CacheUse::plus);
         assertThat(ofNode.forecast()).isEqualTo(new CacheUse.Forecast(2L * read, hitsOfHalf, read));
     }

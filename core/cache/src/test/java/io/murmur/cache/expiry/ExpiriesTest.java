@@ -1,10 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.expiry;
 
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.SELF;
 import static io.murmur.quorum.Bench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.CacheBench;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Durability;
 import io.murmur.kernel.KeyEvent;
@@ -14,6 +15,9 @@ import io.murmur.kernel.data.Key;
 import io.murmur.kernel.message.PeerRequest;
 import io.murmur.kernel.message.TrackingMessage;
 import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +32,7 @@ class ExpiriesTest {
 
     private static final Duration SECOND_OF_TIME = Duration.ofSeconds(1);
 
-    private final Bench bench = new Bench(
+    private final CacheBench bench = new CacheBench(
             Layouts.ring(3),
             settings -> QuorumSettings.of(Map.of("told", cache("told", Set.of(KeyEvent.EXPIRED))), Bench.SHARD));
     private final List<Key> told = new ArrayList<>();
@@ -40,7 +44,7 @@ class ExpiriesTest {
 
     @BeforeEach
     void begin() {
-        bench.shard.expiries().tell(told::add);
+        bench.cache.expiries().tell(told::add);
         bench.adopt(bench.ring);
     }
 
@@ -65,7 +69,7 @@ class ExpiriesTest {
     /** This node gets a value. */
     private void hold(Key key, Cell cell) {
         Cell former = bench.storage.held.put(key, cell);
-        bench.shard.expiries().changed(key, former, cell);
+        bench.cache.expiries().changed(key, former, cell);
     }
 
     /** The owners that are asked say that they hold this. */
@@ -186,9 +190,9 @@ class ExpiriesTest {
     /** Whoever follows a cache reads it by way of any node, whose clock may be slow. */
     @Test
     void aFollowerHearsOfItInAnyCacheOnceItHasExpiredByAllClocks() {
-        Bench plain = new Bench();
+        CacheBench plain = new CacheBench();
         plain.adopt(plain.ring);
-        plain.shard.track(SECOND, new TrackingMessage.Track(1, List.of("cache"), true, 1));
+        plain.cache.track(SECOND, new TrackingMessage.Track(1, List.of("cache"), true, 1));
         Key key = IntStream.range(0, 10_000)
                 .mapToObj(number -> Key.of("cache", "key-" + number))
                 .filter(one -> plain.ring
@@ -200,7 +204,7 @@ class ExpiriesTest {
         long now = plain.clock().wallMillis();
         Cell.Live value = new Cell.Live(Bench.version(now, SECOND), now + 1_000, Bench.bytes("value"));
         plain.storage.held.put(key, value);
-        plain.shard.expiries().changed(key, null, value);
+        plain.cache.expiries().changed(key, null, value);
 
         plain.pass(Duration.ofMillis(1_100));
         for (NodeId owner : List.of(SECOND, THIRD)) {
@@ -214,7 +218,7 @@ class ExpiriesTest {
         assertThat(expired(plain)).containsExactly(key);
     }
 
-    private static List<Key> expired(Bench bench) {
+    private static List<Key> expired(CacheBench bench) {
         return bench.sentTo(SECOND, TrackingMessage.Changes.class).stream()
                 .flatMap(report -> report.expired().stream())
                 .toList();

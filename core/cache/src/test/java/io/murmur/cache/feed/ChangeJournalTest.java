@@ -1,8 +1,9 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import static io.murmur.quorum.Bench.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.feed.ReportedReads.Values;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.ClearMark;
 import io.murmur.kernel.data.Key;
@@ -12,7 +13,8 @@ import io.murmur.kernel.message.ClientReply.ChangedKeys;
 import io.murmur.kernel.message.ClientReply.Value;
 import io.murmur.kernel.message.ClientRequest.GetChanges;
 import io.murmur.kernel.message.TrackingMessage.Change;
-import io.murmur.quorum.ReportedReads.Values;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.HandTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,11 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.CacheBench;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.Digest;
 import io.murmur.kernel.message.PeerRequest;
@@ -16,6 +17,9 @@ import io.murmur.kernel.message.TrackingMessage.SlotRange;
 import io.murmur.kernel.message.TrackingMessage.Track;
 import io.murmur.kernel.ring.NodeId;
 import io.murmur.kernel.ring.Slots;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.paxos.GroupLock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,8 +31,8 @@ class ChangeReporterTest {
     private static final Cell.Live CELL = Bench.live(Bench.WALL_MILLIS, "value");
     private static final Change UNSAID = new Change(KEY, CELL.version());
 
-    private final Bench bench = new Bench(Layouts.owning(7, Layouts.members(4), Layouts.nodes(1, 2, 3)));
-    private final ChangeReporter reporter = bench.shard.changeReporter();
+    private final CacheBench bench = new CacheBench(Layouts.owning(7, Layouts.members(4), Layouts.nodes(1, 2, 3)));
+    private final ChangeReporter reporter = bench.cache.changeReporter();
     private long questions;
 
     /** Returns the report that answers a question. */

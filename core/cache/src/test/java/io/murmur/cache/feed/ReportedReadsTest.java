@@ -1,5 +1,8 @@
-package io.murmur.quorum;
+package io.murmur.cache.feed;
 
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.HandTime;
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.SELF;

@@ -11,7 +11,7 @@ import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupFolder;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.backup.EntryWriter;
-import io.murmur.quorum.SavedValue;
+import io.murmur.quorum.transaction.SavedValue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Snapshots of all nodes for one backup, made within a pause of changes of several keys ({@link io.murmur.quorum.DecisionPause}). A node that fails at any step is
+ * Snapshots of all nodes for one backup, made within a pause of changes of several keys ({@link io.murmur.quorum.replica.DecisionPause}). A node that fails at any step is
  * left out. So is a node that holds up the pause when the backup can do without it. The nodes keep the files until this is closed.
  */
 final class ClusterSnapshots implements AutoCloseable {

@@ -1,6 +1,7 @@
 package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.message.EndpointLoad;
@@ -14,7 +15,6 @@ import io.murmur.node.http.Pages;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.pages.ClusterJson;
 import io.murmur.node.http.pages.RepairJson;
-import io.murmur.quorum.CacheUse;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.murmur.node.http.pages;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.EngineShard;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.node.CacheAdmin;
@@ -13,7 +14,6 @@ import io.murmur.node.http.PageRequest;
 import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
-import io.murmur.quorum.CacheUse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

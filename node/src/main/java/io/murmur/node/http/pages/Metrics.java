@@ -1,6 +1,7 @@
 package io.murmur.node.http.pages;
 
 import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
@@ -17,8 +18,7 @@ import io.murmur.node.Control;
 import io.murmur.node.Node;
 import io.murmur.node.redis.RespServer;
 import io.murmur.node.redis.Statistics;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.QuorumStatistics;
+import io.murmur.quorum.common.QuorumStatistics;
 import io.murmur.storage.Durations;
 import io.murmur.storage.StoreCounters;
 import java.util.List;
@@ -68,7 +68,7 @@ final class Metrics {
                 shard.sync().statistics(),
                 hints == null ? null : hints.statistics(),
                 damagedSlots(shard),
-                shard.quorum().cacheUses());
+                shard.cache().uses());
     }
 
     private int damagedSlots(EngineShard shard) {
@@ -191,14 +191,14 @@ final class Metrics {
                 "murmur_request_duration_seconds",
                 "histogram",
                 "How long calls took at their coordinator; of those answered at once one in 16 is timed.");
-        all.histograms.forEach((operation, histogram) -> durations.histogram(
+        all.histograms().forEach((operation, histogram) -> durations.histogram(
                 Map.of("operation", operation.name().toLowerCase(Locale.ROOT)),
                 Latencies.boundsMicros(),
-                histogram.buckets,
-                histogram.sumNanos));
+                histogram.buckets(),
+                histogram.sumNanos()));
         PrometheusText.Samples failures =
                 page.metric("murmur_request_failures_total", "counter", "Calls that failed, by name.");
-        all.failures.forEach((reason, count) -> failures.sample(Map.of("reason", reason), count));
+        all.failures().forEach((reason, count) -> failures.sample(Map.of("reason", reason), count));
     }
 
     private static void quorum(PrometheusText page, List<Sample> samples) {

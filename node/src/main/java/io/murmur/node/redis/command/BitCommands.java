@@ -13,7 +13,7 @@ import io.murmur.node.redis.KeyPlaces;
 import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.command.Bits.Operation;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -5,8 +5,8 @@ import static io.murmur.node.redis.command.StringChanges.rewritten;
 
 import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.Reply;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.murmur.node.redis.command;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.kernel.data.Cell;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,8 +14,8 @@ import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.dump.DumpException;
 import io.murmur.node.redis.dump.DumpPayload;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.List;
 
 /** DUMP and RESTORE: keys on their way from one server to another, in the form that Redis gives them. */

@@ -5,8 +5,8 @@ import static io.murmur.node.redis.command.StringChanges.put;
 import io.murmur.kernel.data.Cell;
 import io.murmur.kernel.data.TaggedValue;
 import io.murmur.node.redis.Reply;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

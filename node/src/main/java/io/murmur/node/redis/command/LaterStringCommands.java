@@ -11,8 +11,8 @@ import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.KeyPlaces;
 import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -13,7 +13,7 @@ import io.murmur.node.redis.KeyPlaces;
 import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.command.ScoredMembers.Scored;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.murmur.node.redis.CommandRefusal;
 import io.murmur.node.redis.Keyspace;
 import io.murmur.node.redis.Levels;
 import io.murmur.node.redis.StagedKeyspace;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,6 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.quorum.CacheUse;
+import io.murmur.cache.eviction.CacheUse;
 
 /** Counts of one cache that INFO tells, and that CONFIG RESETSTAT begins anew. */
 record CacheCounts(long hits, long misses, long expired, long evicted) {

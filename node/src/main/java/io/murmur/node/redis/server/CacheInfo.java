@@ -1,11 +1,11 @@
 package io.murmur.node.redis.server;
 
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.KeyCount;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.Caches;
 import io.murmur.node.security.Right;
 import io.murmur.node.security.User;
-import io.murmur.quorum.CacheUse;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.murmur.node.redis.server;
 
-import io.murmur.quorum.CacheUse;
+import io.murmur.cache.eviction.CacheUse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

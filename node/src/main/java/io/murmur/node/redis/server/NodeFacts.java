@@ -1,9 +1,9 @@
 package io.murmur.node.redis.server;
 
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.KeyCount;
 import io.murmur.kernel.Caches;
 import io.murmur.kernel.ring.NodeId;
-import io.murmur.quorum.CacheUse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

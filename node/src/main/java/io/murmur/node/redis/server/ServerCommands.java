@@ -1,5 +1,6 @@
 package io.murmur.node.redis.server;
 
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.kernel.CacheSettings;
 import io.murmur.kernel.KeyEvent;
 import io.murmur.node.CacheAdmin;
@@ -15,7 +16,6 @@ import io.murmur.node.redis.CommandRequest;
 import io.murmur.node.redis.Reply;
 import io.murmur.node.redis.Statistics;
 import io.murmur.node.redis.command.Glob;
-import io.murmur.quorum.CacheUse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -16,7 +16,7 @@ import io.murmur.node.redis.ResolvedCommand;
 import io.murmur.node.redis.StagedKeyspace;
 import io.murmur.node.redis.Transaction;
 import io.murmur.node.redis.Transaction.Seen;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,0 +1,63 @@
+package io.murmur.cache;
+
+import io.murmur.cache.eviction.BudgetShares;
+import io.murmur.cache.eviction.CacheUse;
+import io.murmur.cache.eviction.ShardEviction;
+import io.murmur.cache.expiry.Expiries;
+import io.murmur.cache.feed.ChangeReporter;
+import io.murmur.kernel.message.TrackingMessage;
+import io.murmur.kernel.ring.NodeId;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import java.util.Map;
+
+/** Adds eviction, expiry and change reporting to a {@link QuorumShard}. Use it only on the shard's thread. */
+public final class CacheShard {
+
+    private final ShardEviction eviction;
+    private final ChangeReporter changeReporter;
+    private final Expiries expiries;
+
+    /**
+     * Creates the cache policies of a shard, and sets the access listener of {@code quorum}.
+     *
+     * @param environment the environment of {@code quorum}
+     * @param settings the settings of {@code quorum}
+     * @param shares the same instance for all shards of the node
+     */
+    public CacheShard(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, BudgetShares shares) {
+        this.eviction = new ShardEviction(environment, settings, quorum, shares);
+        this.changeReporter = new ChangeReporter(environment, settings, quorum);
+        this.expiries = new Expiries(environment, settings, quorum, changeReporter);
+        quorum.setAccessListener(eviction);
+    }
+
+    /** Switches to the cache definitions of a new ring. Call it after {@link QuorumShard#ringChanged}. */
+    public void ringChanged() {
+        eviction.cachesChanged();
+        expiries.cachesChanged();
+    }
+
+    /** Starts or renews a node's subscription to the changes of this shard's replica. */
+    public void track(NodeId from, TrackingMessage.Track track) {
+        if (changeReporter.receive(from, track) && track.isForFollowers()) {
+            expiries.cachesChanged();
+        }
+    }
+
+    /** Returns the detector of expired values. It must be registered as an observer of the shard's storage. */
+    public Expiries expiries() {
+        return expiries;
+    }
+
+    /** Returns the reporter of changes to subscribed nodes. It must be registered as an observer of the shard's storage. */
+    public ChangeReporter changeReporter() {
+        return changeReporter;
+    }
+
+    /** Returns, by name, the usage of each cache that has been accessed or has a size limit. */
+    public Map<String, CacheUse> uses() {
+        return eviction.uses();
+    }
+}

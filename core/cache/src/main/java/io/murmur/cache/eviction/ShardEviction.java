@@ -1,0 +1,63 @@
+package io.murmur.cache.eviction;
+
+import io.murmur.kernel.data.Cell;
+import io.murmur.kernel.data.Key;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.call.AccessListener;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the caches of one shard within their size limits, and counts their hits and misses. Use it only on the shard's
+ * thread.
+ */
+public final class ShardEviction implements AccessListener {
+
+    private final HitCounters counters = new HitCounters();
+    private final SharedUses sharedUses;
+    private final EvictionSchedule schedule;
+
+    /** @param shares the same instance for all shards of the node */
+    public ShardEviction(
+            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, BudgetShares shares) {
+        this.sharedUses = new SharedUses(environment, settings, quorum.plans());
+        this.schedule = new EvictionSchedule(
+                environment, settings, new Evictions(environment, settings, quorum), quorum, counters, shares);
+    }
+
+    /** Switches to the current cache definitions and their size limits. */
+    public void cachesChanged() {
+        schedule.budgetsChanged();
+    }
+
+    /** Returns, by name, the usage of each cache that has been accessed or has a size limit. */
+    public Map<String, CacheUse> uses() {
+        Map<String, CacheUse> uses = new HashMap<>(counters.hits());
+        schedule.uses().forEach((cache, use) -> uses.merge(cache, use, CacheUse::plus));
+        return uses;
+    }
+
+    @Override
+    public void onRead(Key key, boolean isFound) {
+        counters.read(key, isFound);
+    }
+
+    @Override
+    public void onMiss(Key key, @Nullable Cell found) {
+        counters.missed(key, found);
+    }
+
+    @Override
+    public void onReplicasRead(Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {
+        sharedUses.share(key, found, plan, asked);
+    }
+
+    @Override
+    public void onPut(Key key) {
+        counters.written(key);
+    }
+}

@@ -1,0 +1,192 @@
+package io.murmur.quorum.call;
+
+import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Level;
+import io.murmur.kernel.PeerCalls;
+import io.murmur.kernel.Timers;
+import io.murmur.kernel.data.HybridClock;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.message.Trace;
+import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ReplicaPlans;
+import io.murmur.quorum.replica.Replica;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services that all reads, writes and atomic operations of one shard share, and the number of calls in flight. It
+ * knows none of the operations. Use it only on the shard's thread.
+ */
+public final class CallContext {
+
+    private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
+    private final HybridClock hybridClock;
+    private final QuorumCounters counters;
+    private final PeerCalls calls;
+    private final ReplicaPlans plans;
+    private final ReplicaRequests requests;
+    private final CallTimes times;
+    private final CallLimits limits;
+    private final SlowCalls slowCalls;
+    private final LateAcknowledgements lateAcknowledgements;
+
+    private AccessListener accessListener = AccessListener.NONE;
+    private int pendingCalls;
+
+    /** @param replica the shard's own replica, which is called without the network */
+    public CallContext(
+            QuorumEnvironment environment,
+            QuorumSettings settings,
+            HybridClock hybridClock,
+            Replica replica,
+            QuorumCounters counters) {
+        this.environment = environment;
+        this.settings = settings;
+        this.hybridClock = hybridClock;
+        this.counters = counters;
+        this.calls = environment.calls();
+        this.plans = new ReplicaPlans(environment, settings.caches());
+        this.requests = new ReplicaRequests(environment, replica, counters);
+        this.times = new CallTimes(environment.clock(), environment.timers(), hybridClock);
+        this.limits = new CallLimits(settings, counters);
+        this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
+        this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings.maxPending());
+    }
+
+    public QuorumEnvironment environment() {
+        return environment;
+    }
+
+    public QuorumSettings settings() {
+        return settings;
+    }
+
+    public HybridClock hybridClock() {
+        return hybridClock;
+    }
+
+    public QuorumCounters counters() {
+        return counters;
+    }
+
+    public PeerCalls calls() {
+        return calls;
+    }
+
+    public ReplicaPlans plans() {
+        return plans;
+    }
+
+    public ReplicaRequests requests() {
+        return requests;
+    }
+
+    public CallTimes times() {
+        return times;
+    }
+
+    public CallLimits limits() {
+        return limits;
+    }
+
+    public SlowCalls slowCalls() {
+        return slowCalls;
+    }
+
+    public LateAcknowledgements lateAcknowledgements() {
+        return lateAcknowledgements;
+    }
+
+    public AccessListener accessListener() {
+        return accessListener;
+    }
+
+    public void setAccessListener(AccessListener listener) {
+        accessListener = listener;
+    }
+
+    public Timers timers() {
+        return environment.timers();
+    }
+
+    /** Returns the monotonic time in nanoseconds. */
+    public long now() {
+        return environment.clock().monotonicNanos();
+    }
+
+    public long wallMillis() {
+        return environment.clock().wallMillis();
+    }
+
+    /**
+     * Returns why a new call for {@code key} must be rejected, or null if it may start.
+     *
+     * @param cache the key's cache, or null if it does not exist
+     */
+    public @Nullable Failure refusal(Key key, @Nullable CacheSettings cache) {
+        return limits.refusal(key, cache, pendingCalls);
+    }
+
+    /** Returns whether a request must be traced from its start, which keeps it out of batches. */
+    public boolean needsTrack(ClientRequest request) {
+        return slowCalls.isSlow(0)
+                || (request instanceof ClientRequest.Get get && get.traced())
+                || (request instanceof ClientRequest.Put put && put.traced())
+                || (request instanceof ClientRequest.Delete delete && delete.traced());
+    }
+
+    /**
+     * Starts the trace of a call, which is in flight until the trace ends.
+     *
+     * @param sinceNanos when the call started, on the monotonic clock
+     * @param askedNanos the caller's deadline
+     * @param timeoutNanos the longest time that the call may take, whatever the caller's deadline
+     */
+    public TraceRecorder track(
+            Trace.Kind kind,
+            long sinceNanos,
+            long askedNanos,
+            Key key,
+            Level level,
+            ReplicaPlan placement,
+            long timeoutNanos,
+            Caller caller) {
+        long deadline = sinceNanos + Math.min(askedNanos - sinceNanos, timeoutNanos);
+        return new TraceRecorder(this, kind, key, level, placement, sinceNanos, deadline, caller);
+    }
+
+    /** Counts a read that is about to be answered, and notifies the access listener. */
+    public void countRead(Key key, boolean isFound) {
+        counters.countRead();
+        accessListener.onRead(key, isFound);
+    }
+
+    /** Returns the number of calls in flight. */
+    public int pendingCalls() {
+        return pendingCalls;
+    }
+
+    /** Counts a call as in flight. */
+    public void begun() {
+        pendingCalls++;
+    }
+
+    /** Stops counting a call without a trace, because it is about to be answered or to get a trace. */
+    public void ended() {
+        pendingCalls--;
+    }
+
+    /** Stops counting a traced call that is about to be answered. */
+    void ended(TraceRecorder call) {
+        ended();
+        if (slowCalls.isSlow(call.tookNanos())) {
+            counters.countSlowCall();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.murmur.quorum.paxos;
+
+
+/**
+ * An atomic operation that is one step of a multi-key transaction. Unlike other operations it is exempt from the size
+ * and time limits, and it can run while the key holds a {@link GroupLock}.
+ *
+ * @param <R> the result of the step
+ */
+public interface TransactionStep<R> extends ChangeFunction<R> {
+
+    /** Returns whether this step may run while the key holds {@code lock}. */
+    default boolean passes(GroupLock lock) {
+        return true;
+    }
+
+    /** Returns whether other operations wait for this step, so that it must not be delayed or rejected for overload. */
+    default boolean isUrgent() {
+        return true;
+    }
+
+    /** Returns whether {@code change} is an {@linkplain #isUrgent() urgent} step. */
+    static boolean isUrgent(ChangeFunction<?> change) {
+        return change instanceof TransactionStep<?> step && step.isUrgent();
+    }
+
+    /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
+    default boolean isToBeFollowed() {
+        return false;
+    }
+}

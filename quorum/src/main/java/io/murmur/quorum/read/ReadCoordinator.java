@@ -1,0 +1,80 @@
+package io.murmur.quorum.read;
+
+import io.murmur.kernel.CacheSettings;
+import io.murmur.kernel.Level;
+import io.murmur.kernel.data.Key;
+import io.murmur.kernel.message.ClientRequest;
+import io.murmur.kernel.message.Failure;
+import io.murmur.kernel.message.Trace;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.paxos.CasCall;
+import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.Replica;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the reads that one shard coordinates: from memory where possible, otherwise as a {@link PendingRead}. */
+public final class ReadCoordinator {
+
+    private final CallContext context;
+    private final ReadContext shared;
+    private final MemoryReads memoryReads;
+    private final Consumer<Key> sendWritesOf;
+
+    /** @param sendWritesOf sends the batched writes of a key, which a read of that key must not overtake */
+    public ReadCoordinator(CallContext context, Replica replica, CasCoordinator atomics, Consumer<Key> sendWritesOf) {
+        long timeoutNanos = context.settings().readTimeout().toNanos();
+        this.context = context;
+        this.shared = new ReadContext(
+                context,
+                atomics,
+                new HedgeBudget(context.settings().hedgeShare()),
+                new ReadRepair.Registry(timeoutNanos),
+                timeoutNanos);
+        this.memoryReads = new MemoryReads(shared, replica);
+        this.sendWritesOf = sendWritesOf;
+    }
+
+    /** Reads one key of a request; {@code asked} is null for the read level of the cache. */
+    public void get(ClientRequest request, Key key, @Nullable Level asked, Caller caller) {
+        CacheSettings cache = context.settings().caches().get(key.cache());
+        Failure refusal = context.refusal(key, cache);
+        if (refusal != null || cache == null) {
+            caller.reject(key, refusal);
+            return;
+        }
+        Level level = asked == null ? cache.readLevel() : asked;
+        if (level.equals(Level.ANY)) {
+            caller.reject(key, new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
+            return;
+        }
+        sendWritesOf.accept(key);
+        ReplicaPlan placement = context.plans().placement(key, cache.replicas());
+        boolean isSampled =
+                ReadCall.asksOneAlone(level) && context.environment().random().nextDouble() < context.settings().backgroundRepairShare();
+        boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
+        boolean isChanging = shared.atomics().isChanging(key);
+        if (!isChanging
+                && !(isSampled || context.needsTrack(request))
+                && memoryReads.take(key, level, placement, request.deadlineNanos(), isUse, caller)) {
+            return;
+        }
+        TraceRecorder track =
+                context.track(Trace.Kind.GET, context.now(), request.deadlineNanos(), key, level, placement, shared.timeoutNanos(), caller);
+        PendingRead read = new PendingRead(new ReadCall(shared, track, placement, isSampled, isUse));
+        CasCall<?> before = isChanging ? shared.atomics().lastOperation(key) : null;
+        if (before == null) {
+            read.start();
+        } else {
+            read.startBehind(before);
+        }
+    }
+
+    /** Sends the open read batches now, so that a write cannot overtake them. */
+    public void sendBatches() {
+        memoryReads.send();
+    }
+}
