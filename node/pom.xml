@@ -17,7 +17,15 @@
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-kernel</artifactId>
+      <artifactId>murmur-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -57,6 +65,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
+      <artifactId>murmur-security</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
       <artifactId>murmur-lua</artifactId>
     </dependency>
     <!-- The command line speaks to a cluster as any client does. -->
@@ -87,6 +99,14 @@
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -141,6 +161,11 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Certificates for tests: good, expired, of another authority. -->

@@ -1,16 +1,16 @@
 package io.murmur.client;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.ClientRequest.ManageCache.Action;
-import io.murmur.kernel.message.Credentials;
-import io.murmur.kernel.message.Failure.Effect;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Clock;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.ManageCache.Action;
+import io.murmur.protocol.Credentials;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.Opening;
 import io.murmur.transport.Pem;
 import io.murmur.transport.SystemClock;
@@ -383,7 +383,7 @@ public final class MurmurClient implements AutoCloseable {
             TlsDialling dialling =
                     context == null ? null : (channel, host, port) -> context.newHandler(channel.alloc(), host, port);
             Opening opening =
-                    new Opening(() -> hello, welcome -> null, bootstrap, dialling, clock, WireWriter.sharing());
+                    new Opening(() -> hello, welcome -> null, bootstrap, dialling, clock, MessageCodec::forClient, WireWriter.sharing());
             Router router = new Router(group.next(), opening, zone, maxInFlight, leastPatience, seeds, observer);
             MurmurClient client = new MurmurClient(group, router, clock, callTimeout);
             router.start();

@@ -1,23 +1,23 @@
 package io.murmur.client;
 
-import io.murmur.kernel.Clock;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.ring.Member;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.Outbox;
 import io.murmur.transport.SystemClock;
@@ -136,7 +136,7 @@ final class FakeNode implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channel.pipeline()
-                                .addLast(new FrameDecoder(new MessageCodec(STOPPED), MessageCodec.MAX_BODY_BYTES))
+                                .addLast(new FrameDecoder(MessageCodec.forClient(STOPPED), MessageCodec.MAX_BODY_BYTES))
                                 .addLast(new Inbound());
                     }
                 })
@@ -429,7 +429,7 @@ final class FakeNode implements AutoCloseable {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             accepted.incrementAndGet();
-            Outbox outbox = new Outbox(ctx.channel(), new MessageCodec(clock), new WireWriter(), 64 << 20);
+            Outbox outbox = new Outbox(ctx.channel(), MessageCodec.forClient(clock), new WireWriter(), 64 << 20);
             peer = new Peer(ctx.channel(), outbox);
             peers.add(peer);
         }

@@ -1,27 +1,28 @@
 package io.murmur.node;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Digest;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.AtomicOperation;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.CompareDigests;
-import io.murmur.kernel.message.DigestsCompared;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.StoreWrites;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.message.WritesStored;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class FrameFuzzer {
 
     FrameFuzzer(long seed) {
         this.random = new SplittableRandom(seed);
-        MessageCodec codec = new MessageCodec(new SystemClock());
+        MessageCodec codec = new PeerMessageCodec(new SystemClock());
         for (Message message : messages()) {
             WireWriter out = new WireWriter();
             codec.write(message, out);

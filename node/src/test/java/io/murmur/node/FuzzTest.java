@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,7 +39,6 @@ class FuzzTest {
     }
 
     @Test
-    @Tag("slow")
     @Tag("soak")
     void aMillionBadFramesLeaveANodeServing() throws Exception {
         leaveANodeServing(1_000_000);

@@ -6,9 +6,9 @@ import io.murmur.client.BlockingCache;
 import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
-import io.murmur.kernel.message.SyncReply.SlotDigest;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.http.pages.DigestsPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ class HealingTest {
 
     @Test
     void whatItMissedIsFoundWhenNoHintsAreKept() throws Exception {
-        missed(Map.of("hints", "false", "repair-interval", "10s"));
+        missed(Map.of("hints", "false", "repair-interval", "2s"));
     }
 
     @Test

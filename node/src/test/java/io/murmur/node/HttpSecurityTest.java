@@ -46,7 +46,7 @@ class HttpSecurityTest {
 
     @BeforeEach
     void startANode() throws Exception {
-        log = new LogLines("io.murmur.node");
+        log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
         files.ca().issue("a");
         files.users(
@@ -170,6 +170,7 @@ class HttpSecurityTest {
         try (InputStream ofRoot = events(basic("root", "rootroot")).join().body();
                 InputStream ofToken = events("Bearer " + token).join().body()) {
             files.users(SecurityFiles.user("alice", "{ \"*\": [read] }"));
+            cluster.reloadSecurityFiles();
 
             ofRoot.readAllBytes();
 

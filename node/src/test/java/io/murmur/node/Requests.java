@@ -1,11 +1,11 @@
 package io.murmur.node;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientReply.Result;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Message;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -27,6 +27,13 @@ public final class Requests {
     public static ClientRequest.Put put(long id, String key, byte[] value, Level level) {
         return new ClientRequest.Put(
                 id, 1, inFiveSeconds(), Key.of("default", key), value, ClientRequest.TTL_OF_CACHE, level);
+    }
+
+    /** Returns a write at ALL whose deadline no test reaches. */
+    static ClientRequest.Put putWithoutDeadline(long id, String key) {
+        long deadline = System.nanoTime() + Duration.ofMinutes(10).toNanos();
+        return new ClientRequest.Put(
+                id, 1, deadline, Key.of("default", key), new byte[] {1}, ClientRequest.TTL_OF_CACHE, Level.ALL);
     }
 
     /** The value at QUORUM, empty when there is none. */

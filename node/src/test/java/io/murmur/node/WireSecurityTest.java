@@ -9,11 +9,12 @@ import io.murmur.client.CallOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.murmur.transport.SystemClock;
@@ -81,7 +82,7 @@ class WireSecurityTest {
 
     @BeforeEach
     void startANode(@TempDir Path data) throws Exception {
-        log = new LogLines("io.murmur.node");
+        log = new LogLines("io.murmur");
         cluster = new TestCluster(data, List.of("a"), files.settings());
         cluster.clientsAre(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         cluster.start("a", files.certificate("a"));
@@ -351,6 +352,7 @@ class WireSecurityTest {
                         bootstrap,
                         (dialled, host, port) -> context.newHandler(dialled.alloc(), host, port),
                         new SystemClock(),
+                        PeerMessageCodec::new,
                         new WireWriter()),
                 loops.next(),
                 1 << 20,

@@ -1,7 +1,7 @@
 package io.murmur.cache;
 
 import io.murmur.cache.eviction.BudgetShares;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.common.QuorumSettings;

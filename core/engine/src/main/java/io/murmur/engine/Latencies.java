@@ -1,9 +1,9 @@
 package io.murmur.engine;
 
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import java.util.Collections;
-import io.murmur.kernel.message.ClientReply;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

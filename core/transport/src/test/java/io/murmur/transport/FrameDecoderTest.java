@@ -3,15 +3,16 @@ package io.murmur.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Handshake;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.wire.MalformedException;
-import io.murmur.kernel.wire.MessageCodec;
-import io.murmur.kernel.wire.WireWriter;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,7 +31,7 @@ class FrameDecoderTest {
     private static final int MAX_BODY_BYTES = 1000;
     private static final Message SMALL = new Handshake.Rejected("no");
 
-    private final MessageCodec codec = new MessageCodec(new SystemClock());
+    private final MessageCodec codec = new PeerMessageCodec(new SystemClock());
     private final EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(codec, MAX_BODY_BYTES));
 
     @Property(tries = 200, seed = "20261124")

@@ -1,7 +1,7 @@
 package io.murmur.quorum.call;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.murmur.quorum.call;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.Timers;
-import io.murmur.kernel.data.HybridClock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Trace;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.HybridClock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumEnvironment;

@@ -1,10 +1,10 @@
 package io.murmur.quorum.call;
 
-import io.murmur.kernel.PeerCalls;
-import io.murmur.kernel.message.Message;
-import io.murmur.kernel.message.PeerReply;
-import io.murmur.kernel.message.Trace;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.Comparator;

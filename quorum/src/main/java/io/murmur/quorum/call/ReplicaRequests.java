@@ -1,9 +1,9 @@
 package io.murmur.quorum.call;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.message.PeerRequest;
-import io.murmur.kernel.message.Trace.Reason;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.plan.ReplicaPlan;

@@ -1,7 +1,7 @@
 package io.murmur.quorum.common;
 
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Failure.Effect;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and classifies the failures that replicas and coordinators report. */

@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.kernel.Timers.Timer;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Key;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import java.time.Duration;

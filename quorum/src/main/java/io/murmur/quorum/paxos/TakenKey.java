@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.kernel.Storage;
-import io.murmur.kernel.data.Key;
+import io.murmur.cluster.Storage;
+import io.murmur.model.Key;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;

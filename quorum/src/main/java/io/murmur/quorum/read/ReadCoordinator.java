@@ -1,11 +1,11 @@
 package io.murmur.quorum.read;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.message.Failure;
-import io.murmur.kernel.message.Trace;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;

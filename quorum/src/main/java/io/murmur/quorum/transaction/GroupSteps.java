@@ -1,8 +1,8 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.kernel.Limits;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.Version;
 import io.murmur.quorum.paxos.GroupLock;
 import io.murmur.quorum.paxos.TransactionStep;
 import java.util.Arrays;

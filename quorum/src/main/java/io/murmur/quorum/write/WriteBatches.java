@@ -1,8 +1,8 @@
 package io.murmur.quorum.write;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;

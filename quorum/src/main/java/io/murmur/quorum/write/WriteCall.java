@@ -1,12 +1,12 @@
 package io.murmur.quorum.write;
 
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.HybridClock;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.Origin;
-import io.murmur.kernel.message.Trace;
+import io.murmur.model.Cell;
+import io.murmur.model.HybridClock;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.protocol.Origin;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;

@@ -1,13 +1,13 @@
 package io.murmur.quorum.plan;
 
-import java.util.stream.IntStream;
 import static io.murmur.quorum.Layouts.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import java.util.Collections;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaPlanTest {

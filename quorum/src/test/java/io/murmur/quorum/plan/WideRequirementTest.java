@@ -2,7 +2,7 @@ package io.murmur.quorum.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Level;
+import io.murmur.model.Level;
 import io.murmur.quorum.Layouts;
 import java.util.Random;
 import net.jqwik.api.Arbitraries;

@@ -1,8 +1,8 @@
 package io.murmur.cache.eviction;
 
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.ring.Ring;
-import io.murmur.kernel.ring.Slots;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;

@@ -1,7 +1,7 @@
 package io.murmur.cache.eviction;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.common.QuorumEnvironment;

@@ -1,10 +1,10 @@
 package io.murmur.cache.feed;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.TrackingMessage.Held;
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.cluster.message.TrackingMessage.Held;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.Arrays;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.murmur.cache.feed;
 
-import io.murmur.kernel.ring.NodeId;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.HashMap;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.murmur.cache.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.eviction.ShardSample.Value;
-import io.murmur.kernel.CacheBudget.Eviction;
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
+import io.murmur.model.CacheBudget.Eviction;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

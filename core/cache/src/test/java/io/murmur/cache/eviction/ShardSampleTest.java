@@ -2,9 +2,9 @@ package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.data.Cell;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import io.murmur.quorum.Bench;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

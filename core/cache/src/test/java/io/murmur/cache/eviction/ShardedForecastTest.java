@@ -3,12 +3,12 @@ package io.murmur.cache.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
-import io.murmur.kernel.CacheBudget;
-import io.murmur.kernel.CacheSettings;
-import io.murmur.kernel.Level;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.message.ClientRequest;
-import io.murmur.kernel.ring.Ring;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.common.QuorumSettings;

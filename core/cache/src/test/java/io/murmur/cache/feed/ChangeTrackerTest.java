@@ -1,21 +1,21 @@
 package io.murmur.cache.feed;
 
-import io.murmur.quorum.Bench;
-import io.murmur.quorum.Layouts;
-import io.murmur.quorum.HandTime;
 import static io.murmur.quorum.Bench.KEY;
 import static io.murmur.quorum.Bench.SECOND;
 import static io.murmur.quorum.Bench.SELF;
 import static io.murmur.quorum.Bench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.data.ClearMark;
-import io.murmur.kernel.data.Key;
-import io.murmur.kernel.data.Version;
-import io.murmur.kernel.message.TrackingMessage;
-import io.murmur.kernel.message.TrackingMessage.Change;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.HandTime;
+import io.murmur.quorum.Layouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

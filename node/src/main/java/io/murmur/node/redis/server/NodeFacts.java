@@ -2,8 +2,8 @@ package io.murmur.node.redis.server;
 
 import io.murmur.cache.eviction.CacheUse;
 import io.murmur.engine.KeyCount;
-import io.murmur.kernel.Caches;
-import io.murmur.kernel.ring.NodeId;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,0 +1,969 @@
+package io.murmur.cluster.wire;
+
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointState;
+import io.murmur.cluster.message.EndpointStatus;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Credentials;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdentityClaim;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
+import io.murmur.protocol.Trace;
+import io.murmur.protocol.wire.MessageCodec;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.arbitraries.StringArbitrary;
+import org.jspecify.annotations.Nullable;
+
+/** Any message of any kind, within what may be written. Deadlines lie up to ten seconds behind or ahead of {@link #NOW_NANOS}. */
+final class Messages {
+
+    /** When the messages were made, on the sender's clock. */
+    static final long NOW_NANOS = 5_000_000_000L;
+
+    private Messages() {}
+
+    /** By kind, one for each; a test compares the kinds with the sealed family. */
+    static Map<Class<? extends Message>, Arbitrary<? extends Message>> byKind() {
+        Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds =
+                new TreeMap<>(Comparator.comparing(Class::getName));
+        kinds.put(
+                Publication.class,
+                Combinators.combine(
+                                longs(), keys().map(Key::cache), Arbitraries.of(true, false), bytes(100), bytes(1000))
+                        .as(Publication::new));
+        kinds.put(
+                TrackingMessage.Track.class,
+                Combinators.combine(longs(), keys().map(Key::cache).list().ofMaxSize(3), booleans(), millis())
+                        .as(TrackingMessage.Track::new));
+        kinds.put(
+                TrackingMessage.Changes.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Arbitraries.integers().between(0, 255),
+                                Arbitraries.integers().between(1, 256),
+                                Arbitraries.longs().greaterOrEqual(0),
+                                Combinators.combine(
+                                                keys(),
+                                                versions(),
+                                                Combinators.combine(Arbitraries.integers(), cells().injectNull(0.5))
+                                                        .as(TrackingMessage.Held::new)
+                                                        .injectNull(0.3))
+                                        .as(TrackingMessage.Change::new)
+                                        .list()
+                                        .ofMaxSize(4),
+                                keys().list().ofMaxSize(3),
+                                Combinators.combine(
+                                                millis(),
+                                                millis(),
+                                                Combinators.combine(
+                                                                Arbitraries.integers()
+                                                                        .between(0, Slots.COUNT - 1),
+                                                                Arbitraries.integers()
+                                                                        .between(0, Slots.COUNT - 1))
+                                                        .as(TrackingMessage.SlotRange::new)
+                                                        .list()
+                                                        .ofMaxSize(3))
+                                        .as(TrackingMessage.AsOf::new))
+                        .as(TrackingMessage.Changes::new));
+        kinds.put(
+                Handshake.Hello.class,
+                Combinators.combine(
+                                protocols(),
+                                names(),
+                                nodes().injectNull(0.3),
+                                names(),
+                                credentials().injectNull(0.5),
+                                claims().injectNull(0.5))
+                        .as((protocol, cluster, node, name, credentials, claim) -> new Handshake.Hello(
+                                protocol, cluster, node, name, claim == null ? credentials : null, claim)));
+        kinds.put(
+                Handshake.Welcome.class,
+                Combinators.combine(
+                                protocols(),
+                                names(),
+                                nodes(),
+                                names(),
+                                longs(),
+                                clusters().injectNull(0.3))
+                        .as(Handshake.Welcome::new));
+        kinds.put(
+                Handshake.Rejected.class,
+                Combinators.combine(texts(200), Arbitraries.of(Handshake.Cause.class))
+                        .as(Handshake.Rejected::new));
+        kinds.put(Handshake.Farewell.class, Arbitraries.just(new Handshake.Farewell()));
+        kinds.put(
+                ClientRequest.Get.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), levels(), booleans())
+                        .as(ClientRequest.Get::new));
+        kinds.put(
+                ClientRequest.Put.class,
+                Combinators.combine(longs(), deadlines(), keys(), values(), timesToLive(), levels(), flags(), origins())
+                        .as((id, deadline, key, value, timeToLive, level, flags, origin) -> new ClientRequest.Put(
+                                id, id, deadline, key, value, timeToLive, level, flags.get(0), flags.get(1), origin)));
+        kinds.put(
+                ClientRequest.Delete.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), levels(), booleans(), booleans(), origins())
+                        .as(ClientRequest.Delete::new));
+        kinds.put(
+                ClientRequest.GetAll.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys().list().ofMaxSize(5),
+                                levels(),
+                                Arbitraries.of(false, true))
+                        .as(ClientRequest.GetAll::new));
+        Arbitrary<List<ClientRequest.Entry>> entries = Combinators.combine(keys(), values())
+                .as(ClientRequest.Entry::new)
+                .list()
+                .ofMaxSize(4);
+        kinds.put(
+                ClientRequest.PutAll.class,
+                Combinators.combine(
+                                longs(), longs(), deadlines(), entries, timesToLive(), levels(), booleans(), origins())
+                        .as(ClientRequest.PutAll::new));
+        kinds.put(
+                ClientRequest.GetRing.class,
+                Combinators.combine(longs(), longs(), deadlines()).as(ClientRequest.GetRing::new));
+        kinds.put(
+                ClientRequest.Clear.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), origins())
+                        .as((id, epoch, deadline, key, origin) ->
+                                new ClientRequest.Clear(id, epoch, deadline, key.cache(), origin)));
+        kinds.put(
+                ClientRequest.ManageCache.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                Arbitraries.of(ClientRequest.ManageCache.Action.class),
+                                keys(),
+                                Arbitraries.strings()
+                                        .alpha()
+                                        .ofMaxLength(60)
+                                        .list()
+                                        .ofMaxSize(4))
+                        .as((id, epoch, deadline, action, key, settings) ->
+                                new ClientRequest.ManageCache(id, epoch, deadline, action, key.cache(), settings)));
+        kinds.put(
+                ClientRequest.GetKeys.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys(),
+                                Arbitraries.integers().between(0, Slots.COUNT - 1),
+                                keys().injectNull(0.5),
+                                Combinators.combine(Arbitraries.integers().between(1, SyncRequest.MAX_HEADS), millis())
+                                        .as(Map::entry),
+                                levels())
+                        .as((id, epoch, deadline, key, slot, after, most, level) -> new ClientRequest.GetKeys(
+                                id, epoch, deadline, key.cache(), slot, after, most.getKey(), level, most.getValue())));
+        kinds.put(
+                ClientRequest.GetChanges.class,
+                Combinators.combine(
+                                longs(),
+                                deadlines(),
+                                keys().map(Key::cache),
+                                longs(),
+                                millis(),
+                                Arbitraries.integers().between(1, ClientRequest.MAX_BATCH),
+                                Arbitraries.integers(),
+                                Arbitraries.of(false, true))
+                        .as((id, deadline, cache, journal, number, most, shares, refusesEviction) ->
+                                new ClientRequest.GetChanges(
+                                        id, ~id, deadline, cache, journal, number, most, shares, refusesEviction)));
+        kinds.put(
+                ClientRequest.Change.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), operations(), booleans(), origins())
+                        .as(ClientRequest.Change::new));
+        kinds.put(
+                ClientReply.One.class,
+                Combinators.combine(longs(), longs(), results(), traces().injectNull(0.5))
+                        .as(ClientReply.One::new));
+        kinds.put(
+                ClientReply.Many.class,
+                Combinators.combine(longs(), longs(), results().list().ofMaxSize(4))
+                        .as(ClientReply.Many::new));
+        kinds.put(
+                ClientReply.RingReply.class,
+                Combinators.combine(longs(), longs(), rings(), longs()).as(ClientReply.RingReply::new));
+        kinds.put(
+                ClientReply.CachesReply.class,
+                Combinators.combine(longs(), longs(), caches().list().ofMaxSize(3))
+                        .as(ClientReply.CachesReply::new));
+        kinds.put(
+                PeerRequest.Write.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), cells(), origins())
+                        .as((id, epoch, deadline, key, cell, origin) -> new PeerRequest.Write(
+                                id,
+                                epoch,
+                                deadline,
+                                key,
+                                cell,
+                                // Mostly the cell has the version that the write had first.
+                                origin == null || id % 3 == 0
+                                        ? origin
+                                        : new Origin(cell.version(), origin.sinceNanos(), origin.again()))));
+        kinds.put(
+                PeerRequest.Hint.class,
+                Combinators.combine(longs(), longs(), deadlines(), nodes(), keys(), cells())
+                        .as(PeerRequest.Hint::new));
+        kinds.put(
+                PeerRequest.Read.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), Arbitraries.of(false, true))
+                        .as(PeerRequest.Read::new));
+        kinds.put(
+                PeerRequest.ReadDigest.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), Arbitraries.of(false, true))
+                        .as(PeerRequest.ReadDigest::new));
+        kinds.put(
+                PeerReply.WriteReply.class,
+                Combinators.combine(longs(), longs(), versions().injectNull(0.5))
+                        .as(PeerReply.WriteReply::new));
+        kinds.put(
+                PeerRequest.Prepare.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys(),
+                                versions(),
+                                versions().injectNull(0.5),
+                                namedOrigins().list().ofMaxSize(3))
+                        .as(PeerRequest.Prepare::new));
+        kinds.put(
+                PeerRequest.Accept.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys(),
+                                cells(),
+                                links(),
+                                versions().injectNull(0.5))
+                        .as(PeerRequest.Accept::new));
+        kinds.put(
+                PeerReply.Promised.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                cells().injectNull(0.3),
+                                booleans(),
+                                links(),
+                                operationsDone(),
+                                versions().list().ofMaxSize(3))
+                        .as(PeerReply.Promised::new));
+        kinds.put(
+                PeerReply.Accepted.class, Combinators.combine(longs(), longs()).as(PeerReply.Accepted::new));
+        kinds.put(
+                PeerReply.BallotRejected.class,
+                Combinators.combine(longs(), longs(), versions()).as(PeerReply.BallotRejected::new));
+        kinds.put(
+                PeerReply.Recalled.class,
+                Combinators.combine(longs(), longs(), versions().injectNull(0.5))
+                        .as(PeerReply.Recalled::new));
+        kinds.put(
+                PeerReply.HintStored.class,
+                Combinators.combine(longs(), longs()).as(PeerReply.HintStored::new));
+        kinds.put(
+                PeerReply.ReadReply.class,
+                Combinators.combine(longs(), longs(), cells().injectNull(0.3), standings())
+                        .as(PeerReply.ReadReply::new));
+        kinds.put(
+                PeerReply.DigestReply.class,
+                Combinators.combine(longs(), longs(), cells().map(Digest::of).injectNull(0.3), standings())
+                        .as(PeerReply.DigestReply::new));
+        kinds.put(
+                PeerReply.Refused.class,
+                Combinators.combine(longs(), longs(), failures()).as(PeerReply.Refused::new));
+        Arbitrary<PeerRequest.Write> batched =
+                Objects.requireNonNull(kinds.get(PeerRequest.Write.class)).map(PeerRequest.Write.class::cast);
+        kinds.put(
+                StoreWrites.class,
+                Combinators.combine(
+                                longs(), longs(), deadlines(), batched.list().ofMaxSize(5))
+                        .as(StoreWrites::new));
+        kinds.put(
+                WritesStored.class,
+                Combinators.combine(longs(), longs(), longs()).as(WritesStored::new));
+        Arbitrary<CompareDigests.Read> compared = Combinators.combine(
+                        longs(), longs(), keys(), Arbitraries.of(false, true), cells().map(Digest::of))
+                .as(CompareDigests.Read::new);
+        kinds.put(
+                CompareDigests.class,
+                Combinators.combine(
+                                longs(), longs(), deadlines(), compared.list().ofMaxSize(5))
+                        .as(CompareDigests::new));
+        kinds.put(
+                DigestsCompared.class,
+                Combinators.combine(longs(), longs(), longs(), longs()).as(DigestsCompared::new));
+        kinds.putAll(gossip());
+        ringMessages(kinds);
+        syncMessages(kinds);
+        return kinds;
+    }
+
+    /** Begun up to half an hour ago. */
+    private static Arbitrary<Origin> namedOrigins() {
+        return Combinators.combine(versions(), Arbitraries.integers().between(0, 1_800_000_000), booleans())
+                .as((version, ageMicros, again) -> new Origin(version, NOW_NANOS - 1000L * ageMicros, again));
+    }
+
+    private static Arbitrary<@Nullable Origin> origins() {
+        return namedOrigins().injectNull(0.3);
+    }
+
+    private static Arbitrary<List<PeerReply.Done>> operationsDone() {
+        Arbitrary<byte[]> values = Arbitraries.bytes().array(byte[].class).ofMaxSize(PeerReply.MAX_ANSWER_BYTES);
+        return Combinators.combine(versions(), booleans(), values.injectNull(0.5))
+                .as(PeerReply.Done::new)
+                .list()
+                .ofMaxSize(3);
+    }
+
+    private static Arbitrary<AtomicOperation> operations() {
+        return anyOf(operationsByKind().values());
+    }
+
+    /** By kind; a test compares the kinds with the sealed family. */
+    static Map<Class<? extends AtomicOperation>, Arbitrary<? extends AtomicOperation>> operationsByKind() {
+        Map<Class<? extends AtomicOperation>, Arbitrary<? extends AtomicOperation>> kinds =
+                new TreeMap<>(Comparator.comparing(Class::getName));
+        kinds.put(
+                AtomicOperation.PutIfAbsent.class,
+                Combinators.combine(values(), timesToLive()).as(AtomicOperation.PutIfAbsent::new));
+        kinds.put(
+                AtomicOperation.Replace.class,
+                Combinators.combine(values(), timesToLive()).as(AtomicOperation.Replace::new));
+        kinds.put(
+                AtomicOperation.CompareAndSet.class,
+                Combinators.combine(values(), values(), timesToLive()).as(AtomicOperation.CompareAndSet::new));
+        kinds.put(AtomicOperation.CompareAndRemove.class, values().map(AtomicOperation.CompareAndRemove::new));
+        kinds.put(
+                AtomicOperation.GetAndPut.class,
+                Combinators.combine(values(), timesToLive()).as(AtomicOperation.GetAndPut::new));
+        kinds.put(AtomicOperation.GetAndRemove.class, Arbitraries.just(new AtomicOperation.GetAndRemove()));
+        kinds.put(
+                AtomicOperation.Increment.class,
+                Combinators.combine(Arbitraries.longs(), timesToLive()).as(AtomicOperation.Increment::new));
+        return kinds;
+    }
+
+    private static void ringMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
+        kinds.put(
+                RingMessage.Prepare.class,
+                Combinators.combine(longs(), longs(), ballots()).as(RingMessage.Prepare::new));
+        kinds.put(
+                RingMessage.Promise.class,
+                Combinators.combine(longs(), longs(), ballots(), ballots(), rings().injectNull(0.5))
+                        .as((id, epoch, ballot, in, ring) ->
+                                new RingMessage.Promise(id, epoch, ballot, ring == null ? null : in, ring)));
+        kinds.put(
+                RingMessage.Accept.class,
+                Combinators.combine(longs(), ballots(), rings()).as(RingMessage.Accept::new));
+        kinds.put(
+                RingMessage.Accepted.class,
+                Combinators.combine(longs(), longs(), ballots()).as(RingMessage.Accepted::new));
+        kinds.put(
+                RingMessage.Outbid.class,
+                Combinators.combine(longs(), longs(), ballots()).as(RingMessage.Outbid::new));
+        kinds.put(
+                RingMessage.Behind.class, Combinators.combine(longs(), longs()).as(RingMessage.Behind::new));
+        kinds.put(
+                RingMessage.AskRing.class, Combinators.combine(longs(), longs()).as(RingMessage.AskRing::new));
+        kinds.put(
+                RingMessage.Decided.class, Combinators.combine(longs(), rings()).as(RingMessage.Decided::new));
+        kinds.put(
+                RingMessage.Change.class,
+                Combinators.combine(longs(), changes()).as(RingMessage.Change::new));
+        kinds.put(
+                RingMessage.ChangeAnswered.class,
+                Combinators.combine(longs(), longs(), texts(60).injectNull(0.5)).as(RingMessage.ChangeAnswered::new));
+    }
+
+    private static void syncMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
+        Arbitrary<Integer> slots = Arbitraries.integers().between(0, Slots.COUNT - 1);
+        Arbitrary<Integer> sizes = Arbitraries.integers().between(0, MessageCodec.MAX_BODY_BYTES);
+        Arbitrary<Integer> replicas = Arbitraries.integers().between(0, Ring.MAX_REPLICAS);
+        Arbitrary<Integer> leafBits = Arbitraries.integers().between(0, SyncRequest.MAX_LEAF_BITS);
+        Arbitrary<List<Integer>> leaves = Arbitraries.integers()
+                .between(0, (1 << SyncRequest.MAX_LEAF_BITS) - 1)
+                .list()
+                .ofMaxSize(5);
+        Arbitrary<List<Integer>> partitions = slots.list().ofMinSize(1).ofMaxSize(5);
+        Arbitrary<List<Storage.Entry>> entries = Combinators.combine(keys(), cells())
+                .as(Storage.Entry::new)
+                .list()
+                .ofMinSize(1)
+                .ofMaxSize(4);
+        kinds.put(
+                SyncRequest.Page.class,
+                Combinators.combine(
+                                longs(), longs(), deadlines(), replicas, slots, slots, keys().injectNull(0.3), sizes)
+                        .as((id, epoch, deadline, least, first, last, after, bytes) ->
+                                new SyncRequest.Page(id, epoch, deadline, last, least, first, last, after, bytes)));
+        kinds.put(
+                SyncRequest.Roots.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                replicas,
+                                Combinators.combine(slots, longs(), longs())
+                                        .as(SyncRequest.Root::new)
+                                        .list()
+                                        .ofMinSize(1)
+                                        .ofMaxSize(5))
+                        .as(SyncRequest.Roots::new));
+        kinds.put(
+                SyncRequest.SlotDigests.class,
+                Combinators.combine(longs(), longs(), deadlines(), slots, replicas)
+                        .as(SyncRequest.SlotDigests::new));
+        kinds.put(
+                SyncRequest.LeafDigests.class,
+                Combinators.combine(longs(), longs(), deadlines(), slots, replicas, slots, leafBits)
+                        .as(SyncRequest.LeafDigests::new));
+        kinds.put(
+                SyncRequest.SlotVersions.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                replicas,
+                                slots,
+                                leafBits,
+                                leaves,
+                                keys().injectNull(0.3))
+                        .as((id, epoch, deadline, least, slot, bits, some, after) -> new SyncRequest.SlotVersions(
+                                id, epoch, deadline, slot, least, slot, bits, some, after)));
+        kinds.put(
+                SyncRequest.Push.class,
+                Combinators.combine(longs(), longs(), deadlines(), slots, entries)
+                        .as(SyncRequest.Push::new));
+        kinds.put(
+                SyncRequest.Purge.class,
+                Combinators.combine(longs(), longs(), deadlines(), longs(), partitions)
+                        .as(SyncRequest.Purge::new));
+        kinds.put(
+                SyncRequest.Cells.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                slots,
+                                keys().list().ofMaxSize(4))
+                        .as(SyncRequest.Cells::new));
+        kinds.put(
+                SyncRequest.Heads.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                slots,
+                                slots,
+                                keys().injectNull(0.3),
+                                Arbitraries.integers().between(1, SyncRequest.MAX_HEADS),
+                                millis())
+                        .as((id, epoch, deadline, first, last, after, most, since) -> new SyncRequest.Heads(
+                                id, epoch, deadline, first, "sessions", first, last, after, most, since)));
+        Arbitrary<Boolean> more = Arbitraries.of(true, false);
+        kinds.put(
+                SyncReply.HeadsAre.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                versions().injectNull(0.5),
+                                Combinators.combine(keys(), versions(), longs())
+                                        .as(SyncReply.Head::new)
+                                        .list()
+                                        .ofMaxSize(4),
+                                more)
+                        .as(SyncReply.HeadsAre::new));
+        kinds.put(
+                SyncReply.Entries.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Combinators.combine(keys(), cells())
+                                        .as(Storage.Entry::new)
+                                        .list()
+                                        .ofMaxSize(4),
+                                more)
+                        .as(SyncReply.Entries::new));
+        kinds.put(
+                SyncReply.LeafDigestsAre.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Combinators.combine(longs(), longs(), longs())
+                                        .as(SyncReply.SlotDigest::new)
+                                        .list()
+                                        .ofMaxSize(20))
+                        .as(SyncReply.LeafDigestsAre::new));
+        kinds.put(
+                SyncReply.RootsAre.class,
+                Combinators.combine(longs(), longs(), partitions, partitions).as(SyncReply.RootsAre::new));
+        kinds.put(SyncReply.Taken.class, Combinators.combine(longs(), longs()).as(SyncReply.Taken::new));
+        kinds.put(
+                SyncReply.Purged.class,
+                Combinators.combine(longs(), longs(), partitions).as(SyncReply.Purged::new));
+        kinds.put(
+                SyncReply.SlotDigestsAre.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                longs(),
+                                longs(),
+                                Combinators.combine(longs(), longs(), longs())
+                                        .as(SyncReply.SlotDigest::new)
+                                        .list()
+                                        .ofMaxSize(20))
+                        .as(SyncReply.SlotDigestsAre::new));
+        kinds.put(
+                SyncReply.SlotVersionsAre.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Combinators.combine(keys(), cells().map(Digest::of))
+                                        .as(SyncReply.KeyDigest::new)
+                                        .list()
+                                        .ofMaxSize(4),
+                                more)
+                        .as(SyncReply.SlotVersionsAre::new));
+        kinds.put(
+                SyncReply.Refused.class,
+                Combinators.combine(longs(), longs(), failures()).as(SyncReply.Refused::new));
+    }
+
+    private static Arbitrary<PeerReply.Standing> standings() {
+        return Arbitraries.of(PeerReply.Standing.class);
+    }
+
+    private static Arbitrary<List<PeerReply.Link>> links() {
+        return Combinators.combine(versions(), versions().injectNull(0.3), operationsDone())
+                .as(PeerReply.Link::new)
+                .list()
+                .ofMaxSize(4);
+    }
+
+    private static Arbitrary<Ballot> ballots() {
+        return Combinators.combine(Arbitraries.longs().greaterOrEqual(0), nodes())
+                .as(Ballot::new);
+    }
+
+    /** By kind; a test compares the kinds with the sealed family. */
+    static Map<Class<? extends RingChange>, Arbitrary<? extends RingChange>> changesByKind() {
+        Map<Class<? extends RingChange>, Arbitrary<? extends RingChange>> kinds =
+                new TreeMap<>(Comparator.comparing(Class::getName));
+        kinds.put(RingChange.Join.class, members().map(RingChange.Join::new));
+        kinds.put(RingChange.Leave.class, nodes().map(RingChange.Leave::new));
+        kinds.put(RingChange.Remove.class, nodes().map(RingChange.Remove::new));
+        kinds.put(
+                RingChange.Replace.class,
+                Combinators.combine(nodes(), members()).as(RingChange.Replace::new));
+        kinds.put(
+                RingChange.Move.class,
+                Combinators.combine(nodes(), names(), Arbitraries.integers().between(1, Member.MAX_WEIGHT))
+                        .as(RingChange.Move::new));
+        kinds.put(
+                RingChange.Relocate.class,
+                Combinators.combine(nodes(), names(), Arbitraries.integers().between(1, 65535))
+                        .as(RingChange.Relocate::new));
+        kinds.put(RingChange.Abort.class, nodes().map(RingChange.Abort::new));
+        return kinds;
+    }
+
+    private static Arbitrary<RingChange> changes() {
+        return anyOf(changesByKind().values());
+    }
+
+    private static Map<Class<? extends Message>, Arbitrary<? extends Message>> gossip() {
+        Arbitrary<List<EndpointDigest>> digests = endpointDigests().list().ofMaxSize(4);
+        Arbitrary<List<NodeId>> requests = nodes().list().ofMaxSize(3);
+        Arbitrary<List<EndpointState>> states = endpointStates().list().ofMaxSize(2);
+        return Map.of(
+                GossipMessage.Syn.class,
+                Combinators.combine(longs(), digests).as(GossipMessage.Syn::new),
+                GossipMessage.Ack.class,
+                Combinators.combine(longs(), digests, requests, states).as(GossipMessage.Ack::new),
+                GossipMessage.Ack2.class,
+                Combinators.combine(longs(), requests, states).as(GossipMessage.Ack2::new),
+                GossipMessage.Ping.class,
+                longs().map(GossipMessage.Ping::new),
+                GossipMessage.PingRequest.class,
+                Combinators.combine(longs(), nodes()).as(GossipMessage.PingRequest::new),
+                GossipMessage.Pong.class,
+                Combinators.combine(longs(), endpointDigests()).as(GossipMessage.Pong::new));
+    }
+
+    private static Arbitrary<EndpointDigest> endpointDigests() {
+        return Combinators.combine(nodes(), naturals(), naturals(), naturals(), naturals())
+                .as(EndpointDigest::new);
+    }
+
+    private static Arbitrary<EndpointState> endpointStates() {
+        Arbitrary<Integer> ports = Arbitraries.integers().between(0, 65535);
+        return Combinators.combine(
+                        Combinators.combine(naturals(), naturals(), naturals(), naturals())
+                                .as(List::of),
+                        members(),
+                        Combinators.combine(ports, ports).as(List::of),
+                        Arbitraries.of(EndpointStatus.class),
+                        endpointLoads(),
+                        names(),
+                        protocols())
+                .as((numbers, member, both, status, load, release, protocol) -> new EndpointState(
+                        new EndpointDigest(member.id(), numbers.get(0), numbers.get(1), numbers.get(2), numbers.get(3)),
+                        new EndpointAttributes(member, both.get(0), both.get(1), status, load, release, protocol)));
+    }
+
+    private static Arbitrary<EndpointLoad> endpointLoads() {
+        return Combinators.combine(
+                        naturals(),
+                        naturals(),
+                        naturals(),
+                        naturals(),
+                        Arbitraries.integers().between(0, 16384))
+                .as(EndpointLoad::new);
+    }
+
+    static Arbitrary<Message> any() {
+        return anyOf(byKind().values());
+    }
+
+    private static <T> Arbitrary<T> anyOf(Collection<Arbitrary<? extends T>> all) {
+        List<Arbitrary<? extends T>> kinds = List.copyOf(all);
+        return Arbitraries.integers()
+                .between(0, kinds.size() - 1)
+                .flatMap(kind -> kinds.get(kind).map(some -> some));
+    }
+
+    /** By kind; a test compares the kinds with the sealed family. */
+    static Map<Class<? extends Failure>, Arbitrary<? extends Failure>> failuresByKind() {
+        Map<Class<? extends Failure>, Arbitrary<? extends Failure>> kinds =
+                new TreeMap<>(Comparator.comparing(Class::getName));
+        Arbitrary<Failure.Effect> effects = Arbitraries.of(Failure.Effect.class);
+        kinds.put(
+                Failure.Unavailable.class,
+                Combinators.combine(counts(), counts()).as(Failure.Unavailable::new));
+        kinds.put(
+                Failure.Timeout.class,
+                Combinators.combine(counts(), counts(), effects).as(Failure.Timeout::new));
+        kinds.put(Failure.Overloaded.class, texts(60).map(Failure.Overloaded::new));
+        kinds.put(
+                Failure.ClockDrift.class, Combinators.combine(longs(), effects).as(Failure.ClockDrift::new));
+        kinds.put(Failure.StaleRing.class, Combinators.combine(longs(), effects).as(Failure.StaleRing::new));
+        kinds.put(
+                Failure.StorageFailed.class,
+                Combinators.combine(texts(60), effects).as(Failure.StorageFailed::new));
+        kinds.put(Failure.BadRequest.class, texts(60).map(Failure.BadRequest::new));
+        kinds.put(Failure.Forbidden.class, texts(60).map(Failure.Forbidden::new));
+        kinds.put(Failure.CacheFull.class, keys().map(key -> new Failure.CacheFull(key.cache())));
+        return kinds;
+    }
+
+    static Arbitrary<Failure> failures() {
+        return anyOf(failuresByKind().values());
+    }
+
+    static Arbitrary<Cell> cells() {
+        return Arbitraries.oneOf(versions().map(Cell.Tombstone::new), liveCells());
+    }
+
+    static Arbitrary<Ring> rings() {
+        Arbitrary<Integer> partitions = Arbitraries.of(1, 2, 8, 16);
+        Arbitrary<Integer> replicas = Arbitraries.integers().between(1, 4);
+        return Combinators.combine(
+                        longs(),
+                        partitions,
+                        replicas,
+                        members().list().uniqueElements(Member::id).ofMaxSize(6))
+                .as((epoch, parts, wanted, members) -> {
+                    Ring planned = RingPlanner.first(parts, wanted, members);
+                    List<List<NodeId>> owners =
+                            IntStream.range(0, parts).mapToObj(planned::owners).toList();
+                    return new Ring(epoch, parts, wanted, members, owners);
+                })
+                .flatMap(ring -> changes().map(change -> inTransition(ring, change)))
+                .flatMap(ring -> caches().list()
+                        .uniqueElements(CacheSettings::name)
+                        .ofMaxSize(3)
+                        .map(caches -> ring.with(
+                                caches,
+                                caches.stream()
+                                        .limit(1)
+                                        .map(CacheSettings::name)
+                                        .toList())));
+    }
+
+    private static Arbitrary<CacheSettings> caches() {
+        Arbitrary<CacheBudget> budgets = Combinators.combine(
+                        Arbitraries.longs().greaterOrEqual(1),
+                        Arbitraries.longs().greaterOrEqual(1),
+                        Arbitraries.of(CacheBudget.Eviction.class))
+                .as(CacheBudget::new);
+        return Combinators.combine(
+                        keys(),
+                        Arbitraries.integers().between(1, Ring.MAX_REPLICAS),
+                        levels(),
+                        Arbitraries.of(Durability.class),
+                        Arbitraries.longs()
+                                .between(1, 1L << 50)
+                                .map(Duration::ofMillis)
+                                .injectNull(0.3),
+                        budgets,
+                        Arbitraries.of(KeyEvent.class).set())
+                .as((key, replicas, level, durability, live, budget, events) -> new CacheSettings(
+                        key.cache(),
+                        replicas,
+                        Level.QUORUM,
+                        level == null ? Level.ANY : level,
+                        durability,
+                        live,
+                        budget,
+                        events));
+    }
+
+    /** The ring with a change under way where it can begin, and some of it done; else the ring itself. */
+    private static Ring inTransition(Ring ring, RingChange change) {
+        try {
+            RingChange possible = ring.members().isEmpty() || change instanceof RingChange.Join
+                    ? change
+                    : new RingChange.Leave(ring.members().get(0).id());
+            Ring next = RingSteps.begin(ring, possible);
+            return RingSteps.behind(next).size() > 1
+                    ? RingSteps.synced(next, RingSteps.behind(next).iterator().next())
+                    : next;
+        } catch (RingSteps.Refused e) {
+            return ring;
+        }
+    }
+
+    private static Arbitrary<Member> members() {
+        Arbitrary<Integer> ports = Arbitraries.integers().between(1, 65535);
+        Arbitrary<Integer> weights = Arbitraries.integers().between(1, Member.MAX_WEIGHT);
+        return Combinators.combine(
+                        nodes(), names(), names(), ports, Arbitraries.of("east", "", "wést"), names(), weights)
+                .as(Member::new);
+    }
+
+    private static Arbitrary<ClientReply.Result> results() {
+        Arbitrary<ClientReply.Result> found = Combinators.combine(liveCells(), counts())
+                .as((cell, answered) -> new ClientReply.Value(cell, cell.version(), answered));
+        Arbitrary<ClientReply.Result> nothing = Combinators.combine(versions().injectNull(0.5), counts())
+                .as((seen, answered) -> new ClientReply.Value(null, seen, answered));
+        Arbitrary<ClientReply.Result> written =
+                Combinators.combine(versions(), counts(), counts(), counts()).as(ClientReply.Written::new);
+        Arbitrary<ClientReply.Result> failed = failures().map(ClientReply.Failed::new);
+        Arbitrary<ClientReply.Result> changed = Combinators.combine(
+                        booleans(), values().injectNull(0.3), versions().injectNull(0.3))
+                .as(ClientReply.Changed::new);
+        Arbitrary<ClientReply.Result> listed = Combinators.combine(
+                        keys().list().ofMaxSize(4),
+                        Arbitraries.integers().between(ClientReply.Keys.NO_SLOT, Slots.COUNT - 1),
+                        keys().injectNull(0.5))
+                .as(ClientReply.Keys::new);
+        Arbitrary<ClientReply.Result> followed = Combinators.combine(
+                        longs(),
+                        millis(),
+                        millis(),
+                        booleans(),
+                        keys().list().ofMaxSize(4),
+                        Arbitraries.oneOf(found, nothing)
+                                .map(ClientReply.Value.class::cast)
+                                .optional(0.6)
+                                .list()
+                                .ofSize(4))
+                .as((journal, number, until, isWhole, keys, values) -> new ClientReply.ChangedKeys(
+                        journal, number, until, isWhole, keys, values.subList(0, keys.size())));
+        return Arbitraries.oneOf(found, nothing, written, changed, listed, followed, failed);
+    }
+
+    private static Arbitrary<Long> millis() {
+        return Arbitraries.longs().greaterOrEqual(0);
+    }
+
+    private static Arbitrary<Trace> traces() {
+        Arbitrary<Integer> times = Arbitraries.integers().greaterOrEqual(0);
+        Arbitrary<Trace.Outcome> outcomes = Arbitraries.oneOf(
+                Arbitraries.just(new Trace.Outcome.Underway()),
+                counts().map(Trace.Outcome.Done::new),
+                failures().map(Trace.Outcome.Failed::new));
+        Arbitrary<Trace.Answer> answers = Arbitraries.oneOf(
+                Arbitraries.of(Trace.Answer.Plain.class).map(plain -> plain),
+                failures().map(Trace.Answer.Refused::new));
+        Arbitrary<Trace.Step> steps = Combinators.combine(
+                        nodes(),
+                        Arbitraries.of(Trace.Ask.class),
+                        nodes().injectNull(0.7),
+                        Arbitraries.of(Trace.Reason.class),
+                        times,
+                        times,
+                        Arbitraries.integers().greaterOrEqual(Trace.Step.NEVER),
+                        answers)
+                .as(Trace.Step::new);
+        return Combinators.combine(
+                        Arbitraries.of(Trace.Kind.class),
+                        keys(),
+                        nodes(),
+                        levels().map(level -> level == null ? Level.QUORUM : level),
+                        longs(),
+                        times,
+                        outcomes,
+                        steps.list().ofMaxSize(5))
+                .as((kind, key, coordinator, level, startedAt, micros, outcome, some) -> new Trace(
+                        kind, key, key.slot(), coordinator, level, startedAt, micros, outcome, some, some.size()));
+    }
+
+    private static Arbitrary<List<Boolean>> flags() {
+        return booleans().list().ofSize(2);
+    }
+
+    private static Arbitrary<Boolean> booleans() {
+        return Arbitraries.of(false, true);
+    }
+
+    private static Arbitrary<Cell.Live> liveCells() {
+        Arbitrary<Long> expiries = Arbitraries.oneOf(longs(), Arbitraries.just(Cell.NEVER));
+        return Combinators.combine(versions(), expiries, values()).as(Cell.Live::new);
+    }
+
+    private static Arbitrary<Key> keys() {
+        Arbitrary<String> caches = Arbitraries.strings()
+                .withCharRange('a', 'z')
+                .withChars("AZ09._-")
+                .ofMinLength(1)
+                .ofMaxLength(64);
+        return Combinators.combine(caches, bytes(40)).as(Key::new);
+    }
+
+    private static Arbitrary<@Nullable Level> levels() {
+        Arbitrary<Level> named = Arbitraries.of(Level.Named.class).map(level -> level);
+        Arbitrary<Level> counted = Arbitraries.integers().between(1, 255).map(Level.Count::new);
+        return Arbitraries.oneOf(named, counted).injectNull(0.2);
+    }
+
+    private static Arbitrary<Version> versions() {
+        return Combinators.combine(longs(), nodes()).as(Version::new);
+    }
+
+    private static Arbitrary<NodeId> nodes() {
+        return Combinators.combine(longs(), longs()).as(NodeId::new);
+    }
+
+    private static Arbitrary<Long> deadlines() {
+        return Arbitraries.longs().between(NOW_NANOS - 10_000_000_000L, NOW_NANOS + 10_000_000_000L);
+    }
+
+    private static Arbitrary<Long> timesToLive() {
+        return Arbitraries.oneOf(
+                Arbitraries.of(ClientRequest.TTL_NONE, ClientRequest.TTL_OF_CACHE),
+                Arbitraries.longs().greaterOrEqual(1));
+    }
+
+    private static Arbitrary<Long> longs() {
+        return Arbitraries.longs();
+    }
+
+    private static Arbitrary<Long> naturals() {
+        return Arbitraries.longs().greaterOrEqual(0);
+    }
+
+    private static Arbitrary<Integer> protocols() {
+        return Arbitraries.integers().greaterOrEqual(0);
+    }
+
+    private static Arbitrary<Integer> counts() {
+        return Arbitraries.integers().between(0, 1000);
+    }
+
+    private static Arbitrary<byte[]> values() {
+        return bytes(80);
+    }
+
+    private static Arbitrary<byte[]> bytes(int most) {
+        return Arbitraries.bytes().array(byte[].class).ofMaxSize(most);
+    }
+
+    private static StringArbitrary names() {
+        return texts(40);
+    }
+
+    /** Of any characters, since whole ones survive; halves of surrogate pairs are none. */
+    private static Arbitrary<Credentials> credentials() {
+        return Arbitraries.oneOf(
+                Combinators.combine(texts(20), texts(160)).as(Credentials.Password::new),
+                texts(160).map(Credentials.Token::new));
+    }
+
+    private static Arbitrary<IdentityClaim> claims() {
+        return Combinators.combine(
+                        clusters().injectNull(0.3),
+                        texts(80),
+                        longs(),
+                        longs().list().ofMaxSize(10),
+                        longs())
+                .as(IdentityClaim::new);
+    }
+
+    private static Arbitrary<ClusterId> clusters() {
+        return Combinators.combine(longs(), longs()).as(ClusterId::new);
+    }
+
+    private static StringArbitrary texts(int mostCharacters) {
+        return Arbitraries.strings()
+                .withCharRange(' ', '\uD7FF')
+                .withCharRange('\uE000', '\uFFFF')
+                .ofMaxLength(mostCharacters);
+    }
+}

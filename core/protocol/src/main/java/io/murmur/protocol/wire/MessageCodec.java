@@ -1,0 +1,141 @@
+package io.murmur.protocol.wire;
+
+import io.murmur.model.Clock;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import java.util.zip.CRC32C;
+
+/**
+ * Encodes messages as frames and decodes them. This class knows the client protocol; nodes use a subclass that adds the
+ * peer protocol. A deadline travels as the remaining time, because monotonic clocks of different machines cannot be
+ * compared.
+ *
+ * <p>Decoding anything but a complete, well-formed frame throws {@link MalformedException} and nothing else. Not
+ * thread-safe.
+ */
+public class MessageCodec {
+
+    /** The protocol version that this code speaks. */
+    public static final int PROTOCOL = 13;
+
+    /** Length and checksum. */
+    public static final int HEADER_BYTES = 8;
+
+    /**
+     * A longer body travels in parts, each behind its length as a negative number: so many messages may leave between two of them. The parts of
+     * the next long one come behind the last.
+     */
+    public static final int MAX_BODY_IN_ONE_BYTES = 64 << 10;
+
+    /** The most bytes a frame's body may have. */
+    public static final int MAX_BODY_BYTES = 16 << 20;
+
+    private final HeaderCodec header;
+    private final CRC32C crc = new CRC32C();
+    private final WireReader reader = new WireReader(new byte[0]);
+
+    protected MessageCodec(Clock clock) {
+        this.header = new HeaderCodec(clock);
+    }
+
+    /** Returns a codec for the client protocol only. */
+    public static MessageCodec forClient(Clock clock) {
+        return new MessageCodec(clock);
+    }
+
+    /**
+     * Appends a message as one frame, header included.
+     *
+     * @throws IllegalArgumentException when it cannot be said: a name or a value beyond its bound, or a body of more than
+     *     {@link #MAX_BODY_BYTES}; nothing has been appended then
+     */
+    public void write(Message message, WireWriter out) {
+        int start = out.size();
+        try {
+            writeFrame(message, out, start);
+        } catch (IllegalArgumentException e) {
+            out.truncate(start);
+            throw e;
+        }
+    }
+
+    private void writeFrame(Message message, WireWriter out, int start) {
+        int lengthBefore = out.length() + HEADER_BYTES;
+        out.writeLong(0);
+        writeBody(message, out);
+        int bodyStart = start + HEADER_BYTES;
+        int length = out.length() - lengthBefore;
+        if (length > MAX_BODY_BYTES) {
+            throw new IllegalArgumentException("a frame of " + length + " bytes for a "
+                    + message.getClass().getSimpleName());
+        }
+        out.putInt(start, length);
+        crc.reset();
+        out.addTo(crc, bodyStart);
+        out.putInt(start + 4, (int) crc.getValue());
+    }
+
+    /** Reads one message from a frame's body, after its checksum has been compared. */
+    public Message read(int checksum, byte[] bytes, int from, int to) {
+        if (checksum(bytes, from, to) != checksum) {
+            throw new MalformedException("wrong checksum");
+        }
+        reader.reset(bytes, from, to);
+        Message message = readBody(reader);
+        reader.expectEnd();
+        return message;
+    }
+
+    /** Reads one message from a whole frame, header included. */
+    public Message read(byte[] frame) {
+        reader.reset(frame, 0, frame.length);
+        if (reader.readInt() != frame.length - HEADER_BYTES) {
+            throw new MalformedException("not the length of the frame");
+        }
+        return read(reader.readInt(), frame, HEADER_BYTES, frame.length);
+    }
+
+    private int checksum(byte[] bytes, int from, int to) {
+        crc.reset();
+        crc.update(bytes, from, to - from);
+        return (int) crc.getValue();
+    }
+
+    private void writeBody(Message message, WireWriter out) {
+        if (message instanceof Handshake m) {
+            HandshakeCodec.write(out, m);
+        } else if (message instanceof ClientRequest m) {
+            ClientCodec.write(out, m, header);
+        } else if (message instanceof ClientReply m) {
+            ClientCodec.write(out, m);
+        } else {
+            writePeerMessage(message, out, header);
+        }
+    }
+
+    /** Writes the body of a message that is not part of the client protocol. */
+    protected void writePeerMessage(Message message, WireWriter out, HeaderCodec headerCodec) {
+        throw new IllegalStateException("unexpected: " + message);
+    }
+
+    private Message readBody(WireReader in) {
+        int type = in.readByte();
+        if (ClientCodec.isRequest(type)) {
+            return ClientCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
+        }
+        if (ClientCodec.isReply(type)) {
+            return ClientCodec.readReply(type, in.readLong(), in.readVarint(), in);
+        }
+        if (HandshakeCodec.isType(type)) {
+            return HandshakeCodec.read(type, in);
+        }
+        return readPeerMessage(type, in, header);
+    }
+
+    /** Reads the rest of a body whose type is not part of the client protocol. */
+    protected Message readPeerMessage(int type, WireReader in, HeaderCodec headerCodec) {
+        throw new MalformedException("unknown type of message: " + type);
+    }
+}
