@@ -12,7 +12,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.config.RespSettings;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.Control;
 import io.murmur.node.control.LoadMeter;
@@ -28,17 +27,23 @@ import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
-import io.murmur.node.redis.RespPort;
-import io.murmur.node.redis.RespServer;
+import io.murmur.node.redis.ChangeAdapter;
+import io.murmur.node.redis.ClusterAdapter;
+import io.murmur.node.redis.DataAdapter;
+import io.murmur.node.redis.FactsAdapter;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.redis.RespPort;
+import io.murmur.redis.RespSettings;
+import io.murmur.redis.backend.Backend;
+import io.murmur.redis.server.RespServer;
 import io.murmur.security.Security;
-import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
+import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.Identity;
 import io.murmur.storage.identity.Lives;
 import io.murmur.transport.ByteBudget;
@@ -196,9 +201,9 @@ public final class Node implements NodeView, AutoCloseable {
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
             server.listen(acceptor, loops, new ClientRequests(engine, cacheAdmin, this::hear, this::answered));
             RespSettings respSettings = configuration.resp();
-            this.resp = respSettings == null ? null : new RespPort(this, respSettings, engine, requestBytes);
-            if (resp != null) {
-                resp.listen(acceptor, loops);
+            this.resp = respSettings == null ? null : new RespPort(respSettings, redisBackend(), security, requestBytes, server::channels);
+            if (resp != null && respSettings != null) {
+                listenForRedisClients(resp, respSettings.port());
             }
             if (security != null) {
                 security.start(() -> {
@@ -219,6 +224,30 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
+    }
+
+    private Backend redisBackend() {
+        return new Backend(
+                new DataAdapter(engine, clock, this::shardOfSlot),
+                new ChangeAdapter(engine),
+                new ClusterAdapter(self, engine, control, shardLinks, cacheAdmin, this::isStopping),
+                new FactsAdapter(
+                        FactsAdapter.profile(self, configuration),
+                        clock,
+                        caches,
+                        engine,
+                        () -> readiness().isThere(),
+                        this::respPort));
+    }
+
+    private void listenForRedisClients(RespPort redis, int port) throws IOException {
+        shards().forEach(shard -> shard.loop().execute(() -> shard.cache().expiries().tell(redis::expired)));
+        redis.listen(
+                acceptor,
+                loops,
+                bootstrap -> Server.bind(bootstrap, configuration.host(), port, "resp.port"),
+                httpLoop(),
+                pageThread);
     }
 
     private ExecutorService threads(int count, String role) {
@@ -311,7 +340,7 @@ public final class Node implements NodeView, AutoCloseable {
 
     private void hear(Publication said) {
         if (resp != null) {
-            resp.channels().tell(said);
+            resp.received(said);
         }
     }
 

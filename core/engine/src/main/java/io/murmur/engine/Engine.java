@@ -38,7 +38,7 @@ import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
-import io.murmur.storage.StoreThreads;
+import io.murmur.storage.runtime.StoreThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,0 +1,66 @@
+package io.murmur.redis.command.data;
+
+import static io.murmur.redis.command.data.HashCommands.writing;
+
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.value.MemberSet;
+import io.murmur.redis.value.Word;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** SEXPIRE, STTL, SADDEX and the like: when members of sets expire. */
+public final class MemberExpiryCommands implements CommandGroup {
+
+    private static final String SINCE = "8.12.0";
+
+    private final Keyspace keyspace;
+    private final CollectionKeys<MemberSet> sets;
+
+    public MemberExpiryCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+        this.sets = new CollectionKeys<>(keyspace, MemberSet::of);
+    }
+
+    @Override
+    public CommandFamily family() {
+        return CommandFamily.SET;
+    }
+
+    @Override
+    public List<Command> commands() {
+        List<Command> commands =
+                new ArrayList<>(new PartExpiryCommands<>(keyspace, sets, PartNames.MEMBERS, "s", SINCE).commands());
+        commands.add(writing("saddex", -5, SINCE, "Adds members, and sets when they expire.", this::add)
+                .with(Flag.DENYOOM, Flag.FAST));
+        return commands;
+    }
+
+    private void add(CommandCall call) {
+        PartOptions options = new PartOptions(call.request(), PartNames.MEMBERS, 1, keyspace.wallMillis());
+        List<Word> members = options.named().stream().map(Word::new).toList();
+        sets.change(call, set -> {
+            if (!options.areMetBy(set, members)) {
+                return Reply.ZERO;
+            }
+            if (options.hasExpired()) {
+                members.forEach(set::remove);
+                return Reply.ONE;
+            }
+            for (Word member : members) {
+                long next = options.expiresAtMillis(set.expiresAtMillis(member));
+                set.add(member);
+                if (next != (long) Objects.requireNonNull(set.expiresAtMillis(member))) {
+                    set.expireAt(member, next);
+                }
+            }
+            return Reply.ONE;
+        });
+    }
+}
