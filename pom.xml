@@ -40,12 +40,14 @@
     <module>testing/simulation</module>
     <module>gossip</module>
     <module>quorum</module>
+    <module>core/cache</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
     <module>core/engine</module>
     <module>core/security</module>
     <module>testing/fixtures</module>
     <module>redis/lua</module>
+    <module>redis/server</module>
     <module>client-java</module>
     <module>node</module>
     <module>integrations/test-support</module>
@@ -240,12 +242,28 @@
       </dependency>
       <dependency>
         <groupId>io.murmur</groupId>
+        <artifactId>murmur-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
         <artifactId>murmur-lua</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-quorum</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-quorum</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-cache</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -45,6 +45,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
+      <artifactId>murmur-cache</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
       <artifactId>murmur-hinted-handoff</artifactId>
     </dependency>
     <dependency>
@@ -65,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-lua</artifactId>
+      <artifactId>murmur-redis</artifactId>
     </dependency>
     <!-- The command line speaks to a cluster as any client does. -->
     <dependency>

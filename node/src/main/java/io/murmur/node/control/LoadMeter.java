@@ -6,7 +6,7 @@ import io.murmur.engine.Latencies;
 import io.murmur.handoff.HintShard;
 import io.murmur.model.Clock;
 import io.murmur.storage.ReplicaStore;
-import io.murmur.storage.StoreCounters;
+import io.murmur.storage.runtime.StoreCounters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,7 +49,7 @@ public final class LoadMeter {
         EndpointLoad load = load(
                 all.since(former),
                 now - formerNanos,
-                stored.tableBytes.get() + stored.memtableBytes.get(),
+                stored.tableBytes() + stored.memtableBytes(),
                 parts.stream().mapToLong(OfShard::hints).sum());
         former = all;
         formerNanos = now;

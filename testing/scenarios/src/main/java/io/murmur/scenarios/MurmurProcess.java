@@ -1,6 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -39,10 +40,9 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.KeysCall;
-import io.murmur.quorum.KeysOutcome;
-import io.murmur.quorum.QuorumSettings;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
@@ -428,7 +428,7 @@ final class MurmurProcess implements SimulatedProcess {
                         .sum(),
                 "values evicted",
                 engine.shards().stream()
-                        .flatMap(shard -> shard.quorum().cacheUses().values().stream())
+                        .flatMap(shard -> shard.cache().uses().values().stream())
                         .mapToLong(CacheUse::evicted)
                         .sum());
     }

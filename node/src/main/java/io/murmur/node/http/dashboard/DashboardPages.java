@@ -1,6 +1,7 @@
 package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -14,7 +15,6 @@ import io.murmur.node.http.Routes;
 import io.murmur.node.http.pages.ClusterJson;
 import io.murmur.node.http.pages.NodeView;
 import io.murmur.node.http.pages.RepairJson;
-import io.murmur.quorum.CacheUse;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashSet;

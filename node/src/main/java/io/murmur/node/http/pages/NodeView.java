@@ -15,7 +15,7 @@ import io.murmur.node.http.HttpRefusal;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
-import io.murmur.node.redis.RespServer;
+import io.murmur.redis.server.RespServer;
 import io.murmur.storage.ReplicaStore;
 import io.netty.channel.EventLoop;
 import java.util.List;
