@@ -40,12 +40,14 @@
     <module>testing/simulation</module>
     <module>gossip</module>
     <module>quorum</module>
+    <module>core/cache</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
     <module>core/engine</module>
     <module>core/security</module>
     <module>testing/fixtures</module>
     <module>redis/lua</module>
+    <module>redis/server</module>
     <module>client-java</module>
     <module>node</module>
     <module>integrations/test-support</module>
@@ -77,6 +79,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <axe-core.version>4.11.1</axe-core.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <byte-buddy.version>1.18.15</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
     <debezium.version>3.7.1.Final</debezium.version>
@@ -242,12 +245,28 @@
       </dependency>
       <dependency>
         <groupId>io.murmur</groupId>
+        <artifactId>murmur-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
         <artifactId>murmur-lua</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-quorum</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-quorum</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-cache</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -342,6 +361,11 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>javax.cache</groupId>

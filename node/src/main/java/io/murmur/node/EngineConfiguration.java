@@ -11,7 +11,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapShares;
-import io.murmur.quorum.QuorumSettings;
+import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package io.murmur.engine;
 
+import io.murmur.cache.eviction.ShardSample;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
-import io.murmur.quorum.ShardSample;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

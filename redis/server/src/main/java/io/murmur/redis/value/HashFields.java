@@ -1,0 +1,76 @@
+package io.murmur.redis.value;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Limits;
+import io.murmur.model.TaggedValue;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import org.jspecify.annotations.Nullable;
+
+/** Hash that a key holds: fields, each with a value and perhaps an expiry of its own. */
+public final class HashFields extends TimedParts<HashFields.Field> {
+
+    /**
+     * What a field holds.
+     *
+     * @param expiresAtMillis {@link Cell#NEVER} for no expiry
+     */
+    public record Field(byte[] value, long expiresAtMillis) {}
+
+    /** As {@link CollectionKeys.Reading}; fields that have expired are not there. */
+    public static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
+        HashFields hash = new HashFields();
+        WireReader in = content(cell, TaggedValue.Kind.HASH);
+        while (in != null && in.remaining() > 0) {
+            boolean expires = in.readBoolean();
+            Word name = new Word(in.readBytes(Limits.VALUE_CEILING_BYTES));
+            byte[] value = in.readBytes(Limits.VALUE_CEILING_BYTES);
+            hash.read(name, new Field(value, expires ? in.readLong() : Cell.NEVER), nowMillis);
+        }
+        return hash;
+    }
+
+    /** @throws io.murmur.redis.resp.CommandRefusal when a key holds something else */
+    public static void checkKind(Cell.@Nullable Live cell) {
+        content(cell, TaggedValue.Kind.HASH);
+    }
+
+    @Override
+    TaggedValue.Kind kind() {
+        return TaggedValue.Kind.HASH;
+    }
+
+    @Override
+    void write(WireWriter out) {
+        each((name, field) -> {
+            boolean expires = field.expiresAtMillis != Cell.NEVER;
+            out.writeByte(expires ? 1 : 0);
+            out.writeBytes(name.bytes(), Limits.VALUE_CEILING_BYTES);
+            out.writeBytes(field.value, Limits.VALUE_CEILING_BYTES);
+            if (expires) {
+                out.writeLong(field.expiresAtMillis);
+            }
+        });
+    }
+
+    @Override
+    long expiry(Field field) {
+        return field.expiresAtMillis;
+    }
+
+    @Override
+    Field expiringAt(Field field, long millis) {
+        return new Field(field.value, millis);
+    }
+
+    /** Returns the value of a field; null when it is not there. */
+    public byte @Nullable [] value(Word name) {
+        Field field = get(name);
+        return field == null ? null : field.value;
+    }
+
+    /** Sets a field, and returns whether it is new. */
+    public boolean put(Word name, byte[] value, long expiresAtMillis) {
+        return put(name, new Field(value, expiresAtMillis));
+    }
+}
