@@ -30,10 +30,6 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-quorum</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
       <artifactId>murmur-transport</artifactId>
     </dependency>
     <dependency>

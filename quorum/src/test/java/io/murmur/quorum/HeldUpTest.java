@@ -2,6 +2,9 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -9,9 +12,6 @@ import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.paxos.CasOutcome;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.transaction.GroupFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

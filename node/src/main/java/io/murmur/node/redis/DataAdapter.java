@@ -1,6 +1,9 @@
 package io.murmur.node.redis;
 
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -13,11 +16,8 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.paxos.CasOutcome;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
-import io.murmur.quorum.transaction.GroupFunction;
 import io.murmur.redis.backend.DataBackend;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 
 /**
  * An atomic operation that is one step of a multi-key transaction. Unlike other operations it is exempt from the size

@@ -1,6 +1,7 @@
 package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Level;
@@ -14,7 +15,6 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.quorum.paxos.GroupLock;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;

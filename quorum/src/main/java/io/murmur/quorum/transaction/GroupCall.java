@@ -1,13 +1,14 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.common.QuorumFailures;
-import io.murmur.quorum.paxos.CasOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

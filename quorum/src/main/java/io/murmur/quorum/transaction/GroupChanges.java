@@ -1,5 +1,8 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -9,8 +12,6 @@ import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
-import io.murmur.quorum.paxos.CasOutcome;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.quorum.paxos.GroupLock;
 import io.murmur.quorum.transaction.GroupSteps.Fate;
 import io.murmur.quorum.transaction.GroupSteps.Taken;

@@ -1,7 +1,7 @@
 /**
  * Transactions over several keys of one slot, built from single-key atomic operations. {@link
  * io.murmur.quorum.transaction.GroupChanges} describes and runs the protocol, and a {@link
- * io.murmur.quorum.transaction.GroupFunction} says what a transaction does. {@link
+ * io.murmur.cluster.atomic.GroupFunction} says what a transaction does. {@link
  * io.murmur.quorum.transaction.SavedValue} resolves the locks in a backup.
  */
 @NullMarked

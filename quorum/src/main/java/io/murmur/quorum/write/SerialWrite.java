@@ -1,5 +1,6 @@
 package io.murmur.quorum.write;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
@@ -8,7 +9,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.paxos.CasCall;
-import io.murmur.quorum.paxos.ChangeFunction;
 import org.jspecify.annotations.Nullable;
 
 /**

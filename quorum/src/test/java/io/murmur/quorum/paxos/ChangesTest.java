@@ -9,6 +9,8 @@ import static io.murmur.quorum.Bench.live;
 import static io.murmur.quorum.Bench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerReply.Standing;

@@ -8,6 +8,7 @@ import static io.murmur.quorum.Bench.live;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -23,7 +24,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.Bench;
 import io.murmur.quorum.Layouts;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.quorum.paxos.ClientOperation.Answer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

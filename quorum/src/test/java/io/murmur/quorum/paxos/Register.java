@@ -2,6 +2,8 @@ package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Level;
 import io.murmur.model.Version;

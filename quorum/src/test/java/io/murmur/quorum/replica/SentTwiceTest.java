@@ -7,6 +7,7 @@ import static io.murmur.quorum.Bench.WALL_MILLIS;
 import static io.murmur.quorum.Bench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Done;
 import io.murmur.cluster.message.PeerReply.Link;
@@ -29,7 +30,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Origin;
 import io.murmur.quorum.Bench;
-import io.murmur.quorum.paxos.ChangeFunction;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

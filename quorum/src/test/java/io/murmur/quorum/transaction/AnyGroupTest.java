@@ -2,6 +2,8 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
@@ -12,7 +14,6 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Bench;
 import io.murmur.quorum.FaultyNodes;
-import io.murmur.quorum.paxos.CasOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

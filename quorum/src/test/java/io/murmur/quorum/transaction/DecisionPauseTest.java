@@ -2,12 +2,13 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.Bench;
 import io.murmur.quorum.FaultyNodes;
-import io.murmur.quorum.paxos.CasOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

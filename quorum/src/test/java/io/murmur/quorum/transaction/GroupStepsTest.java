@@ -2,12 +2,12 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.quorum.Bench;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.quorum.paxos.GroupLock;
 import io.murmur.quorum.transaction.GroupSteps.Fate;
 import java.util.LinkedHashMap;

@@ -1,5 +1,7 @@
 package io.murmur.scenarios;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
@@ -10,8 +12,6 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Origin;
-import io.murmur.quorum.paxos.CasOutcome;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Clear;

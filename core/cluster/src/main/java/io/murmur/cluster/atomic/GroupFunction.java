@@ -1,4 +1,4 @@
-package io.murmur.quorum.transaction;
+package io.murmur.cluster.atomic;
 
 import io.murmur.model.Cell;
 import java.util.List;

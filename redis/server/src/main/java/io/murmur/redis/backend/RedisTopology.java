@@ -33,7 +33,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, Place>
             this(member, respPort, isAlive, false, startedSeconds);
         }
 
-        /** By the id alone: {@link SlotMasters} looks places up some ten thousand times for a map, in a node that may just have started. */
+        /** By the id alone: {@code SlotMasters} looks places up some ten thousand times for a map, in a node that may just have started. */
         @Override
         public int hashCode() {
             return member.id().hashCode();

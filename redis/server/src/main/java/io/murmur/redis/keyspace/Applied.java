@@ -1,7 +1,7 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.redis.pubsub.KeyChange;
 import org.jspecify.annotations.Nullable;
 

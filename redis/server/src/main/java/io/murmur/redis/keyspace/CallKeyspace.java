@@ -1,8 +1,8 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,5 +1,8 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
@@ -10,9 +13,6 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.paxos.CasOutcome;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.transaction.GroupFunction;
 import io.murmur.redis.backend.DataBackend;
 import io.murmur.redis.backend.NodeFacts;
 import io.murmur.redis.pubsub.KeyChange;

@@ -1,10 +1,10 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ResolvedCommand;

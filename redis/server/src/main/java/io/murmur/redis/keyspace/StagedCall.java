@@ -1,10 +1,10 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.GroupFunction.Changed;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.transaction.GroupFunction;
-import io.murmur.quorum.transaction.GroupFunction.Changed;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.LongWork;

@@ -1,11 +1,11 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyNotices;
 import io.murmur.redis.resp.CommandRefusal;

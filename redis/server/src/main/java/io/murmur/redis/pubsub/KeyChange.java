@@ -1,8 +1,8 @@
 package io.murmur.redis.pubsub;
 
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

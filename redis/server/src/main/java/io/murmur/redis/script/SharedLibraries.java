@@ -1,10 +1,10 @@
 package io.murmur.redis.script;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.ring.Caches;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandRefusal;

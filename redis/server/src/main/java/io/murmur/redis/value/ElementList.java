@@ -14,7 +14,7 @@ public final class ElementList extends HeldCollection {
 
     private final List<Word> elements = new ArrayList<>();
 
-    /** As {@link CollectionKeys.Reading}. */
+    /** Decodes a cell, or returns an empty collection if the cell is null. */
     public static ElementList of(Cell.@Nullable Live cell, long nowMillis) {
         ElementList list = new ElementList();
         WireReader in = content(cell, TaggedValue.Kind.LIST);

@@ -17,7 +17,7 @@ public final class HashFields extends TimedParts<HashFields.Field> {
      */
     public record Field(byte[] value, long expiresAtMillis) {}
 
-    /** As {@link CollectionKeys.Reading}; fields that have expired are not there. */
+    /** Decodes a cell, or returns an empty collection if the cell is null; fields that have expired are not there. */
     public static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
         HashFields hash = new HashFields();
         WireReader in = content(cell, TaggedValue.Kind.HASH);

@@ -14,7 +14,7 @@ public final class MemberSet extends TimedParts<Long> {
     /** One object for all members that never expire. */
     private static final Long NEVER = Cell.NEVER;
 
-    /** As {@link CollectionKeys.Reading}; members that have expired are not there. */
+    /** Decodes a cell, or returns an empty collection if the cell is null; members that have expired are not there. */
     public static MemberSet of(Cell.@Nullable Live cell, long nowMillis) {
         MemberSet set = new MemberSet();
         boolean expires = cell != null && TaggedValue.kindOf(cell.value()) == Kind.EXPIRING_SET;

@@ -26,7 +26,7 @@ public final class ScoredMembers extends HeldCollection {
     private final Map<Word, Double> scores = new LinkedHashMap<>();
     private @Nullable List<Scored> sorted;
 
-    /** As {@link CollectionKeys.Reading}. */
+    /** Decodes a cell, or returns an empty collection if the cell is null. */
     public static ScoredMembers of(Cell.@Nullable Live cell, long nowMillis) {
         ScoredMembers set = new ScoredMembers();
         WireReader in = content(cell, TaggedValue.Kind.SORTED_SET);

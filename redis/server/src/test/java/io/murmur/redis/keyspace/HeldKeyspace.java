@@ -1,14 +1,15 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.pubsub.KeyNotices;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class HeldKeyspace implements Keyspace {
     private int begunWith;
     private final Map<String, Cell.Live> cells = new TreeMap<>();
     private long wallMillis = 1_700_000_000_000L;
+    private final Map<List<String>, Key> listedKeys = new HashMap<>();
     private long reading;
     private @Nullable String refusal;
 
@@ -59,6 +61,12 @@ public final class HeldKeyspace implements Keyspace {
 
     private Cell.@Nullable Live held(byte[] key) {
         return Cell.visible(cells.get(name(key)), wallMillis);
+    }
+
+    /** Reuses keys, because computing the slots of long ones for every page is slow. */
+    private Key listedKey(String cache, String name) {
+        return listedKeys.computeIfAbsent(
+                List.of(cache, name), ignored -> new Key(cache, name.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     private static String name(byte[] key) {
@@ -179,7 +187,7 @@ public final class HeldKeyspace implements Keyspace {
             return;
         }
         List<Key> page = cells.keySet().stream()
-                .map(name -> new Key(call.session().cache().name(), name.getBytes(StandardCharsets.ISO_8859_1)))
+                .map(name -> listedKey(call.session().cache().name(), name))
                 .filter(key -> firstSlot <= key.slot() && key.slot() <= lastSlot)
                 .filter(key -> after == null || key.compareTo(after) > 0)
                 .sorted()

@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,9 +74,17 @@ final class KnownLibrariesTest {
 
     /** Returns how many calls have met an older edition than one that had ended before they began. */
     private static long countSteppingBack(List<Call> calls) {
+        NavigableMap<Long, Long> newestByEnd = new TreeMap<>();
+        long newest = Long.MIN_VALUE;
+        for (Call call : calls.stream().sorted(Comparator.comparingLong(Call::toNanos)).toList()) {
+            newest = Math.max(newest, call.edition());
+            newestByEnd.put(call.toNanos(), newest);
+        }
         return calls.stream()
-                .filter(call -> calls.stream()
-                        .anyMatch(before -> before.toNanos() < call.fromNanos() && before.edition() > call.edition()))
+                .filter(call -> {
+                    Map.Entry<Long, Long> before = newestByEnd.lowerEntry(call.fromNanos());
+                    return before != null && before.getValue() > call.edition();
+                })
                 .count();
     }
 

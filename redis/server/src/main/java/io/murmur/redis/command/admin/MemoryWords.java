@@ -81,7 +81,7 @@ final class MemoryWords {
     }
 
     /**
-     * Returns what has to be said of a cache ({@link io.murmur.node.config.CacheWords}) to have it as CONFIG SET says.
+     * Returns what has to be said of a cache ({@link io.murmur.redis.backend.ClusterBackend#alterCache}) to have it as CONFIG SET says.
      *
      * @param said by {@link #MAX_MEMORY} and {@link #POLICY}, one of them or both
      */

@@ -1,9 +1,9 @@
 package io.murmur.redis.command.connection;
 
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;

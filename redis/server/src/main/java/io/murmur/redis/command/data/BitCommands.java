@@ -2,7 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringChanges.bytes;
 
-import io.murmur.quorum.paxos.ChangeFunction.Step;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;

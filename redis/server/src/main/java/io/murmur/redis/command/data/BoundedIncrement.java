@@ -2,9 +2,9 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;

@@ -2,8 +2,8 @@ package io.murmur.redis.command.data;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.value.HeldCollection;
 import org.jspecify.annotations.Nullable;
 

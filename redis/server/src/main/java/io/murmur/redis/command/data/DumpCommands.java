@@ -1,9 +1,9 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;

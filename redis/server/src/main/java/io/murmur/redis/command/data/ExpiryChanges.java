@@ -2,10 +2,10 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringChanges.put;
 
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.value.HashFields;
 import io.murmur.redis.value.MemberSet;

@@ -2,10 +2,10 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringChanges.bytes;
 
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.paxos.ChangeFunction;
-import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;

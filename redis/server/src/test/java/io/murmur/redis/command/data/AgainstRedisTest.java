@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -419,8 +420,15 @@ final class AgainstRedisTest {
         return Double.toString(number);
     }
 
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8})
+    void everyAnswerIsThatOfRedisWithMoreSeeds(long seed) throws IOException {
+        everyAnswerIsThatOfRedis(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
     void everyAnswerIsThatOfRedis(long seed) throws IOException {
         random = new Random(seed);
         try (RespClient client = requireNonNull(redis).client()) {
@@ -447,8 +455,15 @@ final class AgainstRedisTest {
         }
     }
 
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8})
+    void everyAnswerAboutCollectionsIsThatOfRedisWithMoreSeeds(long seed) throws IOException {
+        everyAnswerAboutCollectionsIsThatOfRedis(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
     void everyAnswerAboutCollectionsIsThatOfRedis(long seed) throws IOException {
         compare(seed, () -> switch (random.nextInt(5)) {
             case 0 -> onHashes();
@@ -459,8 +474,15 @@ final class AgainstRedisTest {
         });
     }
 
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {2, 3})
+    void everyOrderIsThatOfRedisWithMoreSeeds(long seed) throws IOException {
+        everyOrderIsThatOfRedis(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
     void everyOrderIsThatOfRedis(long seed) throws IOException {
         compare(seed, () -> switch (random.nextInt(6)) {
             case 0 -> onHashes();
@@ -551,8 +573,15 @@ final class AgainstRedisTest {
         };
     }
 
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @ValueSource(longs = {2, 3, 4})
+    void everyAnswerAboutFunctionsIsThatOfRedisWithMoreSeeds(long seed) throws IOException {
+        everyAnswerAboutFunctionsIsThatOfRedis(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
     void everyAnswerAboutFunctionsIsThatOfRedis(long seed) throws IOException {
         random = new Random(seed);
         try (RespClient client = requireNonNull(redis).client()) {

@@ -17,6 +17,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,8 +117,15 @@ final class DumpAgainstRedisTest {
         return answer.substring(1, answer.length() - 1);
     }
 
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {2, 3})
+    void valuesMoveBothWaysWithMoreSeeds(long seed) throws IOException {
+        valuesMoveBothWays(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 1)
     void valuesMoveBothWays(long seed) throws IOException {
         random = new Random(seed);
         try (RespClient client = requireNonNull(redis).client()) {
