@@ -133,8 +133,8 @@ public final class BackupFolder {
             if (JSON.readTree(store.read(list)) instanceof ObjectNode json) {
                 JsonNode promised = json.remove(CHECKSUM);
                 Backup backup = Backup.of(json);
-                // The first backups had none.
-                if ((promised == null || promised.asLong() == checksum(json))
+                if (promised != null
+                        && promised.asLong() == checksum(json)
                         && backup.files().stream().allMatch(BackupFolder::hasPlainName)) {
                     return backup;
                 }
@@ -149,7 +149,7 @@ public final class BackupFolder {
         return new IOException(store.locate(list) + " is damaged; move it away, and use another backup", cause);
     }
 
-    private static long checksum(JsonNode json) {
+    static long checksum(JsonNode json) {
         CRC32C checksum = new CRC32C();
         checksum.update(json.toString().getBytes(StandardCharsets.UTF_8));
         return checksum.getValue();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.storage.SavedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,13 +97,24 @@ class BackupFolderTest {
     }
 
     @Test
+    void rejectsListWithoutChecksum() throws IOException {
+        Backup backup = backup(1, "a");
+        Path list = Files.createDirectories(folder.resolve("backups")).resolve(backup.name() + ".json");
+        Files.writeString(list, backup.toJson().toString());
+
+        assertThatThrownBy(() -> new BackupFolder(folder).remove(backup.name()))
+                .hasMessageContaining(list + " is damaged");
+    }
+
+    @Test
     void aNameThatLeadsOutOfTheFolderIsRefused() throws IOException {
         Path foreign = Files.write(folder.resolve("foreign"), new byte[2]);
         Backup backup = backup(1, "../../foreign");
         FolderStore store = new FolderStore(folder.resolve("shop"));
         store.write("tables/a", new byte[2]);
         Path list = Files.createDirectories(folder.resolve("shop/backups")).resolve(backup.name() + ".json");
-        Files.writeString(list, backup.toJson().toString());
+        ObjectNode json = backup.toJson();
+        Files.writeString(list, json.put("crc32c", BackupFolder.checksum(json)).toString());
         BackupFolder backups = new BackupFolder(folder.resolve("shop"));
 
         assertThatThrownBy(() -> backups.remove(backup.name())).hasMessageContaining(list + " is damaged");
