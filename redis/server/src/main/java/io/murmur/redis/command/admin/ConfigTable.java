@@ -1,0 +1,72 @@
+package io.murmur.redis.command.admin;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Durability;
+import io.murmur.model.KeyEvent;
+import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.pubsub.Clients;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** CONFIG: what tools ask for under Redis' names, as it is here. */
+final class ConfigTable {
+
+    /** How Redis lays out small collections, with its defaults. Tools set them; here they have no effect. */
+    private static final Map<String, String> LAYOUT = Map.ofEntries(
+            Map.entry("hash-max-listpack-entries", "128"),
+            Map.entry("hash-max-listpack-value", "64"),
+            Map.entry("hash-max-ziplist-entries", "128"),
+            Map.entry("hash-max-ziplist-value", "64"),
+            Map.entry("list-compress-depth", "0"),
+            Map.entry("list-max-listpack-size", "-2"),
+            Map.entry("list-max-ziplist-size", "-2"),
+            Map.entry("set-max-intset-entries", "512"),
+            Map.entry("zset-max-listpack-entries", "128"),
+            Map.entry("zset-max-listpack-value", "64"),
+            Map.entry("zset-max-ziplist-entries", "128"),
+            Map.entry("zset-max-ziplist-value", "64"));
+
+    static final String EVENTS = "notify-keyspace-events";
+
+    private ConfigTable() {}
+
+    /** Whether any value is taken, and changes nothing. */
+    static boolean isWithoutEffect(String name) {
+        return LAYOUT.containsKey(name);
+    }
+
+    /** Returns the error of a CONFIG SET that one of its settings has kept from all. */
+    static String failure(String name, String why) {
+        return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why;
+    }
+
+    static SortedMap<String, String> of(NodeFacts facts, Clients clients, CacheSettings cache) {
+        SortedMap<String, String> table = new TreeMap<>(LAYOUT);
+        table.put("appendfsync", cache.durability() == Durability.FSYNC ? "always" : "everysec");
+        table.put("appendonly", "yes");
+        table.put("bind", facts.profile().host());
+        table.put("cluster-enabled", "yes");
+        table.put("cluster-require-full-coverage", "no");
+        table.put("daemonize", "no");
+        table.put("databases", "1");
+        table.put("dir", facts.profile().data().toAbsolutePath().normalize().toString());
+        table.put("io-threads", Integer.toString(facts.profile().shards()));
+        table.put("latency-tracking", "yes");
+        table.put("latency-tracking-info-percentiles", "50 99 99.9");
+        table.put("maxclients", Integer.toString(clients.maxCount()));
+        MemoryWords memory = new MemoryWords(facts.caches(), cache);
+        table.put(MemoryWords.MAX_MEMORY, Long.toString(memory.maxMemory()));
+        table.put(MemoryWords.POLICY, memory.policy());
+        table.put("min-replicas-to-write", "0");
+        table.put(EVENTS, KeyEvent.letters(cache.events()));
+        table.put("port", Integer.toString(facts.respPort()));
+        table.put("proto-max-bulk-len", Integer.toString(facts.profile().limits().maxValueBytes()));
+        table.put("replica-read-only", "no");
+        table.put("requirepass", "");
+        table.put("save", "");
+        table.put("tcp-backlog", "1024");
+        table.put("timeout", "0");
+        return table;
+    }
+}

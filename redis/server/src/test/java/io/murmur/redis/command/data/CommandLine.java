@@ -1,0 +1,172 @@
+package io.murmur.redis.command.data;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.connection.TransactionCommands;
+import io.murmur.redis.keyspace.CallKeyspace;
+import io.murmur.redis.keyspace.HeldKeyspace;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Waiters;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.script.ScriptCommands;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.NoLine;
+import io.murmur.redis.session.QueuedCommands;
+import io.murmur.redis.session.ResolvedCommand;
+import io.netty.channel.DefaultEventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Commands said and answered as text, over keys that are held in memory. */
+public final class CommandLine {
+
+    /** Of a value. */
+    public static final int MAX_BYTES = 1 << 20;
+
+    public final HeldKeyspace keyspace;
+    public BooleanSupplier hasGivenUp = () -> false;
+    private final Commands commands;
+    private final ClientSession session;
+
+    public CommandLine() {
+        this(CacheSettings.named("test"));
+    }
+
+    public CommandLine(CacheSettings cache) {
+        this(new HeldKeyspace(), cache);
+    }
+
+    /** Over the same keys as another. */
+    public CommandLine(HeldKeyspace keyspace) {
+        this(keyspace, CacheSettings.named("test"));
+    }
+
+    private CommandLine(HeldKeyspace keyspace, CacheSettings cache) {
+        this.keyspace = keyspace;
+        Keyspace keys = new CallKeyspace(keyspace);
+        List<CommandGroup> groups =
+                new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.lookingAlways(keys)));
+        groups.addAll(DataCommands.of(keys, MAX_BYTES, new Waiters(), key -> -1, new Random(3)));
+        commands = new Commands(groups);
+        session = new ClientSession(1, new DefaultEventLoop(), cache, new NoLine() {
+            @Override
+            public boolean hasGivenUp(long nowNanos) {
+                return hasGivenUp.getAsBoolean();
+            }
+
+            @Override
+            public ResolvedCommand resolve(CommandRequest request, CacheSettings ofKeys) {
+                return new ResolvedCommand(commands.of(request), request, Levels.OF_CACHE, ofKeys, new int[0]);
+            }
+        });
+    }
+
+    /** The answer to a line of words between spaces; quoted ones may have spaces and {@code \xff}. */
+    public String say(String line) {
+        return text(answer(new CommandRequest(words(line).toArray(new byte[0][]))));
+    }
+
+    public Reply answer(CommandRequest request) {
+        List<Reply> answers = new ArrayList<>();
+        CommandCall call = new CommandCall(request, session, Levels.OF_CACHE, answers::add);
+        try {
+            Command command = commands.of(request);
+            if (!QueuedCommands.take(session, command, request, answers::add)) {
+                command.handler().run(call);
+            }
+        } catch (CommandRefusal refusal) {
+            answers.add(refusal.reply());
+        }
+        if (answers.size() != 1) {
+            throw new AssertionError(answers.size() + " answers to " + request);
+        }
+        return answers.get(0);
+    }
+
+    public static List<byte[]> words(String line) {
+        List<byte[]> words = new ArrayList<>();
+        @Nullable StringBuilder word = null;
+        boolean quoted = false;
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            if (c == '"') {
+                quoted = !quoted;
+                word = word == null ? new StringBuilder() : word;
+            } else if (c == ' ' && !quoted) {
+                if (word != null) {
+                    words.add(word.toString().getBytes(ISO_8859_1));
+                }
+                word = null;
+            } else {
+                word = word == null ? new StringBuilder() : word;
+                if (quoted && line.startsWith("\\x", i)) {
+                    word.append((char) Integer.parseInt(line.substring(i + 2, i + 4), 16));
+                    i += 3;
+                } else {
+                    word.append(c);
+                }
+            }
+        }
+        if (word != null) {
+            words.add(word.toString().getBytes(ISO_8859_1));
+        }
+        return words;
+    }
+
+    public static String text(Reply reply) {
+        return switch (reply) {
+            case Reply.Simple simple -> simple.text();
+            case Reply.Failed failed -> "(error) " + failed.text();
+            case Reply.Int number -> Long.toString(number.value());
+            case Reply.Bulk bulk -> quoted(bulk.bytes());
+            case Reply.Silence ignored -> "";
+            case Reply.Nil ignored -> "nil";
+            case Reply.NilItems ignored -> "nil";
+            case Reply.Items items -> list(items.items());
+            case Reply.Distinct items -> list(items.items());
+            case Reply.Push push -> list(push.items());
+            case Reply.Series series -> list(series.replies());
+            case Reply.Pairs pairs -> {
+                List<Reply> items = new ArrayList<>();
+                pairs.pairs().forEach(pair -> {
+                    items.add(pair.getKey());
+                    items.add(pair.getValue());
+                });
+                yield list(items);
+            }
+            case Reply.Rows rows ->
+                list(rows.rows().stream().flatMap(List::stream).toList());
+            case Reply.Real real -> "\"" + Reply.Real.text(real.value()) + "\"";
+            case Reply.Truth truth -> truth.value() ? "1" : "0";
+            case Reply.Verbatim verbatim -> quoted(verbatim.text().getBytes(ISO_8859_1));
+        };
+    }
+
+    static String list(List<? extends Reply> items) {
+        return items.stream().map(CommandLine::text).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    static String quoted(byte[] bytes) {
+        StringBuilder text = new StringBuilder("\"");
+        for (byte one : bytes) {
+            if (one >= ' ' && one <= '~' && one != '"') {
+                text.append((char) one);
+            } else {
+                text.append(String.format("\\x%02x", one & 0xFF));
+            }
+        }
+        return text.append('"').toString();
+    }
+}
