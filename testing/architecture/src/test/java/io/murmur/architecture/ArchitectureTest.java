@@ -5,11 +5,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -24,28 +26,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Checks the dependency rules that Maven cannot express, on the bytecode of all modules. */
 class ArchitectureTest {
 
     private static final JavaClasses MURMUR = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("/node/architecture/"))
+            .withImportOption(location -> !location.contains("generated/"))
             .importPackages("io.murmur");
 
-    private static final JavaClasses CARELESS = new ClassFileImporter().importClasses(Careless.class);
+    private static final JavaClasses CARELESS = new ClassFileImporter().importClasses(Careless.class, Exposed.class);
 
-    private static final List<String> PROTOCOL_MODULES =
-            List.of("core/model", "core/protocol", "core/cluster", "quorum", "gossip", "membership", "hinted-handoff", "anti-entropy", "engine");
+    private static final List<String> PROTOCOL_MODULES = List.of(
+            "core/model", "core/protocol", "core/cluster", "core/membership", "core/cache", "core/engine",
+            "quorum", "gossip", "hinted-handoff", "anti-entropy");
 
     private static final DescribedPredicate<JavaClass> PROTOCOL = resideInAnyPackage(
             "io.murmur.model..",
             "io.murmur.protocol..",
             "io.murmur.cluster..",
             "io.murmur.quorum..",
+            "io.murmur.cache..",
             "io.murmur.gossip..",
             "io.murmur.membership..",
             "io.murmur.handoff..",
             "io.murmur.antientropy..",
             "io.murmur.engine..");
+
+    private static final String[] NETWORK_PACKAGES = {
+        "io.murmur.transport..", "io.murmur.security..", "io.murmur.redis..", "io.murmur.node..", "io.murmur.client..", "io.murmur.benchmarks.."
+    };
 
     private static ArchRule only(String library, String... packages) {
         return noClasses()
@@ -56,6 +65,58 @@ class ArchitectureTest {
     }
 
     private static final ArchRule MAPDB = only("org.mapdb..", "io.murmur.storage..");
+
+    private static final ArchRule PRIVATE_STATE = noClasses()
+            .should()
+            .accessFieldWhere(DescribedPredicate.describe(
+                    "it is an instance field of another top-level class", ArchitectureTest::isForeignField));
+
+    private static boolean isForeignField(JavaFieldAccess access) {
+        JavaClass owner = access.getTargetOwner();
+        return owner.getPackageName().startsWith("io.murmur")
+                && !topLevel(owner).equals(topLevel(access.getOriginOwner()))
+                && access.getTarget()
+                        .resolveMember()
+                        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                        .isPresent();
+    }
+
+    private static JavaClass topLevel(JavaClass type) {
+        return type.getEnclosingClass().map(ArchitectureTest::topLevel).orElse(type);
+    }
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("io.murmur.(**)").should().beFreeOfCycles().check(MURMUR);
+    }
+
+    @Test
+    void noClassAccessesTheFieldsOfAnother() {
+        PRIVATE_STATE.check(MURMUR);
+        assertThat(PRIVATE_STATE.evaluate(CARELESS).hasViolation()).isTrue();
+    }
+
+    @Test
+    void redisModuleDoesNotKnowTheNode() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.murmur.redis..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.murmur.node..", "io.murmur.engine..")
+                .check(MURMUR);
+    }
+
+    @Test
+    void clientDoesNotDependOnThePeerProtocol() {
+        String[] clientSide = {"io.murmur.client..", "io.murmur.transport..", "io.murmur.protocol..", "io.murmur.model.."};
+        noClasses()
+                .that()
+                .resideInAnyPackage(clientSide)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.murmur..").and(not(resideInAnyPackage(clientSide))))
+                .check(MURMUR);
+    }
 
     @Test
     void protocolCodeReadsNoClockStartsNoThreadTakesNoLockAndNoChance() {
@@ -93,9 +154,8 @@ class ArchitectureTest {
     @Test
     void protocolCodeHasNoSynchronizedBlocks() throws IOException {
         Pattern block = Pattern.compile("\\bsynchronized\\s*\\(");
-        Path root = Path.of("").toAbsolutePath().getParent();
         for (String module : PROTOCOL_MODULES) {
-            Path sources = Path.of(String.valueOf(root), module, "src", "main", "java");
+            Path sources = Sources.ROOT.resolve(module).resolve("src/main/java");
             try (Stream<Path> files = Files.walk(sources)) {
                 for (Path file :
                         files.filter(path -> path.toString().endsWith(".java")).toList()) {
@@ -133,9 +193,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void nettyIsUsedInTransportNodeAndClientOnly() {
-        only("io.netty..", "io.murmur.transport..", "io.murmur.node..", "io.murmur.client..")
-                .check(MURMUR);
+    void onlyNetworkModulesUseNettyAndTheTransport() {
+        only("io.netty..", NETWORK_PACKAGES).check(MURMUR);
+        only("io.murmur.transport..", NETWORK_PACKAGES).check(MURMUR);
     }
 
     @Test
@@ -164,9 +224,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void jacksonIsUsedInNodeAndTheClientsJsonCodecOnly() {
+    void jacksonIsUsedOnlyForJsonFilesHttpAndTheClientsJsonCodec() {
         noClasses()
-                .that(not(resideInAnyPackage("io.murmur.node.."))
+                .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.security..", "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
                                 "are not the client's codecs",
                                 type -> !type.getName().startsWith("io.murmur.client.Codec")
@@ -178,25 +238,20 @@ class ArchitectureTest {
     }
 
     @Test
-    void theTransportIsUsedByClientAndNodeOnly() {
-        noClasses()
-                .that(not(resideInAnyPackage(
-                        "io.murmur.transport..", "io.murmur.client..", "io.murmur.node..", "io.murmur.benchmarks..")))
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("io.murmur.transport..")
-                .check(MURMUR);
-    }
-
-    @Test
-    void allModulesWereLookedAt() {
+    void everyKindOfModuleIsChecked() {
         assertThat(MURMUR)
                 .extracting(JavaClass::getPackageName)
                 .contains(
                         "io.murmur.model",
                         "io.murmur.quorum",
                         "io.murmur.storage",
+                        "io.murmur.redis",
                         "io.murmur.client",
-                        "io.murmur.node");
+                        "io.murmur.node",
+                        "io.murmur.jcache",
+                        "io.murmur.spring",
+                        "io.murmur.kafka",
+                        "io.murmur.scenarios",
+                        "io.murmur.benchmarks");
     }
 }

@@ -57,6 +57,10 @@ final class Careless {
         return words.parallelStream().count();
     }
 
+    static int readsAForeignField(Exposed other) {
+        return other.count;
+    }
+
     static Thread startsAThread() {
         return Thread.ofPlatform().start(() -> {});
     }

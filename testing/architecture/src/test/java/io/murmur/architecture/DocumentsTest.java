@@ -7,11 +7,8 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,10 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pages that name classes, messages, invariants and planted bugs: what they name is there, and what is there is named. */
 class DocumentsTest {
 
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-
     private static String page(String name) throws IOException {
-        return Files.readString(ROOT.resolve("docs").resolve(name));
+        return Files.readString(Sources.ROOT.resolve("docs").resolve(name));
     }
 
     private static Set<String> found(Pattern pattern, String text) {
@@ -71,7 +66,7 @@ class DocumentsTest {
     void everyInvariantThatTheCodeCitesIsOnThePage() throws IOException {
         Set<String> numbered = found(Pattern.compile("(?m)(?<=^\\| )\\d+(?= \\| \\*\\*)"), page("INVARIANTS.md"));
         Set<String> cited = new TreeSet<>();
-        for (Path source : sources()) {
+        for (Path source : Sources.endingWith(".java")) {
             found(Pattern.compile("[Ii]nvariants? \\d[\\d, and]*"), Files.readString(source))
                     .forEach(citation -> cited.addAll(found(Pattern.compile("\\d+"), citation)));
         }
@@ -82,7 +77,7 @@ class DocumentsTest {
     @ParameterizedTest
     @ValueSource(strings = {"INVARIANTS.md", "GLOSSARY.md", "../ARCHITECTURE.md"})
     void everyClassThatAPageNamesIsThere(String name) throws IOException {
-        Set<String> classes = sources().stream()
+        Set<String> classes = Sources.endingWith(".java").stream()
                 .map(path -> path.getFileName().toString().replace(".java", ""))
                 .collect(Collectors.toSet());
 
@@ -91,25 +86,18 @@ class DocumentsTest {
                 .isSubsetOf(classes);
     }
 
-    private static List<Path> sources() throws IOException {
-        List<Path> sources = new ArrayList<>();
-        Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                String name = folder.getFileName().toString();
-                return name.equals("target") || name.startsWith(".")
-                        ? FileVisitResult.SKIP_SUBTREE
-                        : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (file.toString().endsWith(".java")) {
-                    sources.add(file);
+    @Test
+    void relativeLinksPointToExistingFiles() throws IOException {
+        Pattern link = Pattern.compile("(?<=]\\()(?!https?:|mailto:)[^)#\\s]+");
+        List<String> broken = new ArrayList<>();
+        for (Path page : Sources.endingWith(".md")) {
+            for (String target : found(link, Files.readString(page))) {
+                if (!Files.exists(page.resolveSibling(target))) {
+                    broken.add(Sources.ROOT.relativize(page) + " -> " + target);
                 }
-                return FileVisitResult.CONTINUE;
             }
-        });
-        return sources;
+        }
+
+        assertThat(broken).isEmpty();
     }
 }
