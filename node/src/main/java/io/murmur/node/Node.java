@@ -42,8 +42,8 @@ import io.murmur.redis.RespSettings;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.Security;
-import io.murmur.storage.FileDisk;
 import io.murmur.storage.ReplicaStore;
+import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.Identity;
 import io.murmur.storage.identity.Lives;
 import io.murmur.transport.ByteBudget;
@@ -241,7 +241,7 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void listenForRedisClients(RespPort redis, int port) throws IOException {
-        shards().forEach(shard -> shard.loop().execute(() -> shard.quorum().expiries().tell(redis::expired)));
+        shards().forEach(shard -> shard.loop().execute(() -> shard.cache().expiries().tell(redis::expired)));
         redis.listen(
                 acceptor,
                 loops,

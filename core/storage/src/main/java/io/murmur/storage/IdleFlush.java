@@ -1,5 +1,7 @@
 package io.murmur.storage;
 
+import io.murmur.storage.runtime.StoreCounters;
+import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,9 +36,9 @@ final class IdleFlush {
     }
 
     private void awaitQuiet() {
-        long writes = counters.writes.sum();
+        long writes = counters.writes();
         threads.timers().after(QUIET, () -> {
-            if (counters.writes.sum() == writes) {
+            if (counters.writes() == writes) {
                 flush();
             } else {
                 awaitQuiet();

@@ -9,7 +9,7 @@ import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.Control;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeFacts;
-import io.murmur.storage.StoreCounters;
+import io.murmur.storage.runtime.StoreCounters;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,18 +51,18 @@ public record FactsAdapter(
     @Override
     public long storedBytes() {
         StoreCounters stored = engine.store().counters();
-        return stored.tableBytes.get() + stored.memtableBytes.get();
+        return stored.tableBytes() + stored.memtableBytes();
     }
 
     @Override
     public long memoryHits() {
         StoreCounters stored = engine.store().counters();
-        return stored.rowCacheHits.sum() + stored.memtableHits.sum();
+        return stored.rowCacheHits() + stored.memtableHits();
     }
 
     @Override
     public long memoryMisses() {
-        return engine.store().counters().sstableReads.sum();
+        return engine.store().counters().sstableReads();
     }
 
     @Override

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import io.murmur.storage.SavedFile;
+import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

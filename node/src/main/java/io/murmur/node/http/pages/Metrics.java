@@ -2,6 +2,7 @@ package io.murmur.node.http.pages;
 
 import com.google.common.collect.Maps;
 import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.cluster.Rebuild;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -18,12 +19,11 @@ import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.murmur.protocol.wire.MessageCodec;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.QuorumStatistics;
+import io.murmur.quorum.common.QuorumStatistics;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.server.RespServer;
-import io.murmur.storage.Durations;
-import io.murmur.storage.StoreCounters;
+import io.murmur.storage.runtime.Durations;
+import io.murmur.storage.runtime.StoreCounters;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class Metrics implements Pages {
                 shard.sync().statistics(),
                 hints == null ? null : hints.statistics(),
                 damagedSlots(shard),
-                shard.quorum().cacheUses());
+                shard.cache().uses());
     }
 
     private int damagedSlots(EngineShard shard) {
@@ -207,11 +207,11 @@ final class Metrics implements Pages {
         Latencies all = new Latencies();
         samples.forEach(sample -> all.add(sample.latencies()));
         List<HistogramDataPointSnapshot> durations = new ArrayList<>();
-        all.histograms.forEach((operation, histogram) -> durations.add(Scrape.durations(
+        all.histograms().forEach((operation, histogram) -> durations.add(Scrape.durations(
                 Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
                 Latencies.boundsMicros(),
-                histogram.buckets,
-                histogram.sumNanos)));
+                histogram.buckets(),
+                histogram.sumNanos())));
         page.histogram(
                 "murmur_request_duration_seconds",
                 "How long calls took at their coordinator; of those answered at once one in 16 is timed.",
@@ -220,7 +220,7 @@ final class Metrics implements Pages {
                 "murmur_request_failures_total",
                 "Calls that failed, by name.",
                 "reason",
-                all.failures,
+                all.failures(),
                 Long::doubleValue);
     }
 
@@ -455,30 +455,30 @@ final class Metrics implements Pages {
     }
 
     private static void store(Scrape page, StoreCounters store) {
-        page.counter("murmur_store_writes_total", "Writes to this store.", store.writes.sum());
-        page.counter("murmur_store_refused_writes_total", "Writes refused by this store.", store.refusedWrites.sum());
-        page.counter("murmur_log_groups_total", "Writes to the commit log.", store.logGroups.sum());
-        page.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes.sum());
+        page.counter("murmur_store_writes_total", "Writes to this store.", store.writes());
+        page.counter("murmur_store_refused_writes_total", "Writes refused by this store.", store.refusedWrites());
+        page.counter("murmur_log_groups_total", "Writes to the commit log.", store.logGroups());
+        page.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes());
         page.histogram(
                 "murmur_log_sync_duration_seconds",
                 "How long fsyncs of the commit log took.",
                 List.of(Scrape.durations(
-                        Labels.EMPTY, Durations.boundsMicros(), store.logSyncs.buckets(), store.logSyncs.sumNanos())));
-        page.gauge("murmur_log_segments", "Segments of the commit log.", store.logSegments.get());
-        page.counter("murmur_row_cache_hits_total", "Reads answered by the row cache.", store.rowCacheHits.sum());
-        page.counter("murmur_memtable_hits_total", "Reads answered by memtables.", store.memtableHits.sum());
-        page.counter("murmur_sstable_reads_total", "Reads that went to tables.", store.sstableReads.sum());
-        page.counter("murmur_bloom_skips_total", "Tables skipped by their Bloom filter.", store.bloomSkips.sum());
-        page.counter("murmur_flushes_total", "Memtables written as tables.", store.flushes.sum());
-        page.counter("murmur_compactions_total", "Merges of tables.", store.compactions.sum());
+                        Labels.EMPTY, Durations.boundsMicros(), store.logSyncs().buckets(), store.logSyncs().sumNanos())));
+        page.gauge("murmur_log_segments", "Segments of the commit log.", store.logSegments());
+        page.counter("murmur_row_cache_hits_total", "Reads answered by the row cache.", store.rowCacheHits());
+        page.counter("murmur_memtable_hits_total", "Reads answered by memtables.", store.memtableHits());
+        page.counter("murmur_sstable_reads_total", "Reads that went to tables.", store.sstableReads());
+        page.counter("murmur_bloom_skips_total", "Tables skipped by their Bloom filter.", store.bloomSkips());
+        page.counter("murmur_flushes_total", "Memtables written as tables.", store.flushes());
+        page.counter("murmur_compactions_total", "Merges of tables.", store.compactions());
         page.counter(
                 "murmur_store_purged_cells_total",
                 "Deleted and expired cells that merges have dropped for good.",
-                store.purged.sum());
+                store.purged());
         page.counter(
-                "murmur_sstable_faults_total", "Damaged tables and failed reads of them.", store.sstableFaults.sum());
-        page.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes.get());
-        page.gauge("murmur_sstables", "Tables.", store.tables.get());
-        page.gauge("murmur_sstable_bytes", "Bytes in tables.", store.tableBytes.get());
+                "murmur_sstable_faults_total", "Damaged tables and failed reads of them.", store.sstableFaults());
+        page.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes());
+        page.gauge("murmur_sstables", "Tables.", store.tables());
+        page.gauge("murmur_sstable_bytes", "Bytes in tables.", store.tableBytes());
     }
 }

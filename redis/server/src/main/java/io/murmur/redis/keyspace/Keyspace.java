@@ -4,7 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ResolvedCommand;

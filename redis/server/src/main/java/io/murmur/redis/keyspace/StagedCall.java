@@ -2,9 +2,9 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.GroupFunction;
-import io.murmur.quorum.GroupFunction.Changed;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.transaction.GroupFunction;
+import io.murmur.quorum.transaction.GroupFunction.Changed;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.LongWork;

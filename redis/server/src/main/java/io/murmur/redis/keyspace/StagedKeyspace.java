@@ -5,7 +5,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyNotices;
 import io.murmur.redis.resp.CommandRefusal;

@@ -2,7 +2,7 @@ package io.murmur.redis.pubsub;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

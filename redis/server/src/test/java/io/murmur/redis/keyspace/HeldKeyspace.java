@@ -4,7 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.quorum.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction;
 import io.murmur.redis.pubsub.KeyNotices;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static io.murmur.redis.command.data.StringChanges.bytes;
 import static io.murmur.redis.command.data.StringChanges.rewritten;
 
 import io.murmur.model.Cell;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;

@@ -4,8 +4,8 @@ import static io.murmur.redis.command.data.StringChanges.put;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.value.HashFields;
 import io.murmur.redis.value.MemberSet;

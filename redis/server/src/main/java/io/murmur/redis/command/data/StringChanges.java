@@ -2,8 +2,8 @@ package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
-import io.murmur.quorum.ChangeFunction;
-import io.murmur.quorum.ChangeFunction.Step;
+import io.murmur.quorum.paxos.ChangeFunction;
+import io.murmur.quorum.paxos.ChangeFunction.Step;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
