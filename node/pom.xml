@@ -45,6 +45,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
+      <artifactId>murmur-cache</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
       <artifactId>murmur-hinted-handoff</artifactId>
     </dependency>
     <dependency>
@@ -65,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-lua</artifactId>
+      <artifactId>murmur-redis</artifactId>
     </dependency>
     <!-- The command line speaks to a cluster as any client does. -->
     <dependency>
@@ -205,7 +209,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What the launcher puts on the class path: target/lib, and for tools that live with the tests, target/test.classpath. -->
+        <!-- Fills target/lib, the launcher's class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -228,7 +232,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${maven.test.skip}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.gaul</groupId>
@@ -239,17 +243,6 @@
                   <destFileName>s3proxy.jar</destFileName>
                 </artifactItem>
               </artifactItems>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>test</includeScope>
-              <outputFile>${project.build.directory}/test.classpath</outputFile>
             </configuration>
           </execution>
         </executions>

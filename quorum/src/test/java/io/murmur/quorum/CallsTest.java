@@ -26,6 +26,7 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.Entry;
 import io.murmur.protocol.Failure;
+import io.murmur.quorum.common.QuorumStatistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.storage.compaction.Clears;
 import org.jspecify.annotations.Nullable;
 
 /**

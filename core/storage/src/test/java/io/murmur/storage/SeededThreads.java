@@ -3,6 +3,7 @@ package io.murmur.storage;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
+import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,0 +1,96 @@
+package io.murmur.redis.command.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.redis.backend.RedisTopology;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SlotMapTest {
+
+    private static final int PARTITIONS = 1024;
+
+    /** As the last of these nodes sees it; the first are dead. */
+    static RedisTopology topology(int nodes, int dead) {
+        List<Member> members = new ArrayList<>();
+        for (int i = 0; i < nodes; i++) {
+            members.add(new Member(new NodeId(i * 31L, i + 1), "n" + i, "10.1.0." + i, 7101, "r", "z" + i, 1));
+        }
+        Ring ring = RingPlanner.first(PARTITIONS, 3, members);
+        Map<NodeId, RedisTopology.Place> places = new LinkedHashMap<>();
+        for (int i = 0; i < nodes; i++) {
+            places.put(members.get(i).id(), new RedisTopology.Place(members.get(i), 6379, i >= dead, 0));
+        }
+        return new RedisTopology(members.get(nodes - 1).id(), ring, places);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0, 1",
+        "2, 0, 2",
+        "3, 0, 3",
+        "3, 1, 2",
+        "3, 2, 1",
+        "5, 0, 300",
+        "10, 0, 700",
+        "10, 1, 700",
+        "50, 0, 950"
+    })
+    void eachNodeHasItsShareInFewRanges(int nodes, int dead, int mostRanges) {
+        RedisTopology topology = topology(nodes, dead);
+        List<SlotMap.Range> ranges = SlotMap.of(topology, 3);
+
+        assertThat(ranges).hasSizeLessThanOrEqualTo(PARTITIONS);
+        int next = 0;
+        for (SlotMap.Range range : ranges) {
+            assertThat(range.first()).isEqualTo(next);
+            assertThat(range.owners()).allMatch(RedisTopology.Place::serves);
+            next = range.last() + 1;
+        }
+        assertThat(next).isEqualTo(Slots.COUNT);
+        Map<NodeId, List<SlotMap.Range>> byMaster = SlotMap.byMaster(ranges);
+        assertThat(byMaster).hasSize(nodes - dead);
+        assertThat(byMaster.values().stream().mapToInt(List::size).sum()).isLessThanOrEqualTo(mostRanges);
+        byMaster.forEach((node, own) -> assertThat(
+                        own.stream().mapToInt(SlotMapTest::slots).sum())
+                .as("slots of %s", node)
+                .isBetween((int) (0.85 * share(node, ranges)), (int) (1.15 * share(node, ranges))));
+    }
+
+    /** What a node would have if all owners of each slot shared it. */
+    private static double share(NodeId node, List<SlotMap.Range> ranges) {
+        return ranges.stream()
+                .filter(range -> range.owners().stream()
+                        .anyMatch(owner -> owner.member().id().equals(node)))
+                .mapToDouble(range -> (double) slots(range) / range.owners().size())
+                .sum();
+    }
+
+    private static int slots(SlotMap.Range range) {
+        return range.last() - range.first() + 1;
+    }
+
+    @Test
+    void eachOwnerIsTheFirstReplicaOfAnother() {
+        List<SlotMap.Range> ranges = SlotMap.of(topology(3, 0), 3);
+
+        assertThat(ranges.stream().map(range -> range.owners().get(1)).distinct())
+                .hasSize(3);
+    }
+
+    @Test
+    void whenAllOwnersAreDeadAllAreNamed() {
+        assertThat(SlotMap.of(topology(3, 3), 3))
+                .allMatch(range -> range.owners().size() == 3);
+    }
+}
