@@ -31,7 +31,7 @@ class BatchTest {
     }
 
     private BlockingCache<String, String> cache() {
-        return FakeCluster.texts(cluster.client()).blocking();
+        return FakeCluster.texts(new SimulatedClock(cluster).client()).blocking();
     }
 
     private static Map<String, String> entries(int count) {
@@ -120,20 +120,19 @@ class BatchTest {
 
     @Test
     void eachKeyFailsOnItsOwnAndByName() {
-        StandingClock clock = new StandingClock();
         for (FakeNode node : cluster.nodes()) {
             node.when(
                     ClientRequest.PutAll.class,
-                    clock.forThreeAttempts((request, peer) -> peer.reply(new ClientReply.Many(
+                    (request, peer) -> peer.reply(new ClientReply.Many(
                             request.id(),
                             1,
                             List.of(
                                     new ClientReply.Written(new Version(7, node.id()), 2, 2, 0),
                                     new ClientReply.Failed(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)),
-                                    new ClientReply.Failed(new Failure.Unavailable(1, 2)))))));
+                                    new ClientReply.Failed(new Failure.Unavailable(1, 2))))));
         }
 
-        Batch<String, Receipt> put = clock.texts(cluster).putAll(entries(3));
+        Batch<String, Receipt> put = cache().putAll(entries(3));
 
         assertThat(put.done()).containsOnlyKeys("key0");
         assertThat(put.failed()).containsOnlyKeys("key1", "key2");
@@ -153,7 +152,7 @@ class BatchTest {
     void aRequestThatFailsAsAWholeFailsEachOfItsKeys() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, FakeNode.reset()));
 
-        Batch<String, Receipt> put = cache().putAll(entries(3));
+        Batch<String, Receipt> put = cache().putAll(entries(3), CallOptions.DEFAULT.withTimeout(Duration.ofMillis(500)));
 
         assertThat(put.done()).isEmpty();
         assertThat(put.failed()).containsOnlyKeys("key0", "key1", "key2");

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.CallOptions;
@@ -11,6 +11,7 @@ import io.murmur.client.MurmurException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,10 +105,12 @@ class ClusterOverTlsTest {
             Authority renewed = new Authority(folder, "new-ca");
             String both = Files.readString(files.file("ca.pem")) + Files.readString(files.file("new-ca.pem"));
             Files.writeString(files.file("ca.pem"), both);
+            cluster.reloadSecurityFiles();
             log.await("the certificates have changed and count from now on (reload 1)");
             renewed.issue("a");
             renewed.issue("b");
             renewed.issue("c");
+            cluster.reloadSecurityFiles();
 
             Await.until("a client that trusts the new authority alone is let in", () -> {
                 try (MurmurClient client = MurmurClient.builder()
@@ -123,6 +126,7 @@ class ClusterOverTlsTest {
             assertServes(old);
 
             Files.writeString(files.file("a.key"), Files.readString(files.file("b.key")));
+            cluster.reloadSecurityFiles();
             log.await("ERROR the certificates have changed and cannot be used", "a.key (tls.key) is not the key of");
             try (MurmurClient client = cluster.client()) {
                 assertServes(client);
@@ -137,21 +141,28 @@ class ClusterOverTlsTest {
             cache.put("key", "value");
 
             files.users(SecurityFiles.user("alice", "{ default: [read] }"));
+            cluster.reloadSecurityFiles();
             // With another hash of the same password she would have to come again.
             log.await("refused 127.0.0.1", "user 'alice' has a new secret");
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");
 
             files.users("users: none");
+            cluster.reloadSecurityFiles();
             log.await("ERROR the users have changed and cannot be used", "must be a list of users");
             assertThat(cache.get("key")).contains("value");
 
             files.users(SecurityFiles.tokenUser());
+            cluster.reloadSecurityFiles();
             log.await("refused 127.0.0.1", "user 'alice' is no user any more");
             Await.until("no node has her", () -> client.connectedNodes() == 0);
-            assertThatThrownBy(() -> cache.get("key"))
-                    .isInstanceOf(MurmurException.NotAuthenticated.class)
-                    .hasMessageContaining("127.0.0.1:" + cluster.port("a"));
+            // The client keeps trying to connect until the timeout of the request.
+            CallOptions brief = CallOptions.DEFAULT.withTimeout(Duration.ofMillis(300));
+            Await.until(
+                    "a read fails as not authenticated and names the node",
+                    Duration.ofMinutes(1),
+                    () -> catchThrowable(() -> cache.get("key", brief)) instanceof MurmurException.NotAuthenticated e
+                            && String.valueOf(e.getMessage()).contains("127.0.0.1:" + cluster.port("a")));
         }
     }
 
@@ -170,12 +181,14 @@ class ClusterOverTlsTest {
     void anOpenConnectionStaysWhenItsRightsAloneChange() throws IOException {
         String entry = SecurityFiles.user("alice", "{ default: [read, write] }");
         files.users(entry);
+        cluster.reloadSecurityFiles();
         Await.until("the new hash counts", () -> linesWith("the users have changed") == 3);
         try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             files.users(entry.replace("[read, write]", "[read]"));
+            cluster.reloadSecurityFiles();
 
             Await.until("writes are forbidden", () -> isForbidden(() -> cache.put("probe", "other")));
             assertThat(cache.get("key")).contains("value");

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmur.client.BlockingCache;
 import io.murmur.client.Cache;
@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in three zones, in one process, over real sockets and files. */
@@ -39,29 +40,31 @@ class ClusterTest {
 
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
 
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
     @TempDir
     private Path folder = Path.of(".");
 
     @Test
     void whatIsWrittenAtQuorumThroughOneNodeIsReadAtQuorumThroughAnother() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            for (String writer : List.of("a", "b", "c")) {
-                try (MurmurClient client = cluster.client();
-                        RawConnection reader = RawConnection.greeted(cluster.port("a"))) {
-                    BlockingCache<String, String> cache = TestCluster.strings(client);
-                    cache.put("key", writer, QUORUM);
+        TestCluster cluster = CLUSTER.get();
+        for (String writer : List.of("a", "b", "c")) {
+            try (MurmurClient client = cluster.client();
+                    RawConnection reader = RawConnection.greeted(cluster.port("a"))) {
+                BlockingCache<String, String> cache = TestCluster.strings(client);
+                cache.put("key", writer, QUORUM);
 
-                    assertThat(cache.get("key", QUORUM)).contains(writer);
-                    assertThat(Requests.get(reader, "key")).isEqualTo(writer);
-                }
+                assertThat(cache.get("key", QUORUM)).contains(writer);
+                assertThat(Requests.get(reader, "key")).isEqualTo(writer);
             }
         }
     }
 
     @Test
     void aDeletedValueIsGoneAndAnExpiredOneToo() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client()) {
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient client = cluster.client()) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             cache.put("deleted", "value", QUORUM);
             cache.put("expiring", "value", QUORUM.withTimeToLive(Duration.ofMillis(1)));
@@ -77,8 +80,8 @@ class ClusterTest {
     void whatManyClientsCountAddsUpAndOneOfThemIsFirst() throws Exception {
         int clients = 6;
         int times = 20;
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient first = cluster.client();
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient first = cluster.client();
                 MurmurClient second = cluster.client()) {
             List<CompletableFuture<Boolean>> counted = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
@@ -108,8 +111,8 @@ class ClusterTest {
 
     @Test
     void batchesAreSplitByShardAndComeBackInTheOrderOfTheirKeys() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
-                MurmurClient client = cluster.client();
+        TestCluster cluster = CLUSTER.get();
+        try (MurmurClient client = cluster.client();
                 RawConnection raw = RawConnection.greeted(cluster.port("b"))) {
             BlockingCache<String, String> cache = TestCluster.strings(client);
             Map<String, String> entries = new TreeMap<>();
@@ -140,8 +143,7 @@ class ClusterTest {
 
             cluster.stop("c");
             cache.put("key", "new", QUORUM);
-            assertThatThrownBy(() -> cache.put("key", "newest", CallOptions.at(ConsistencyLevel.ALL)))
-                    .isInstanceOf(MurmurException.Unavailable.class);
+            awaitUnavailableAtAll(cache, "newest");
             cluster.start("c");
             cluster.awaitConnected();
 
@@ -181,13 +183,12 @@ class ClusterTest {
 
     @Test
     void everyNodeHasTheSameRing() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            assertThat(owners(cluster, "a", 5)).hasSize(3);
-            for (int partition = 0; partition < 16; partition++) {
-                List<NodeId> owners = owners(cluster, "a", partition);
-                assertThat(owners(cluster, "b", partition)).isEqualTo(owners);
-                assertThat(owners(cluster, "c", partition)).isEqualTo(owners);
-            }
+        TestCluster cluster = CLUSTER.get();
+        assertThat(owners(cluster, "a", 5)).hasSize(3);
+        for (int partition = 0; partition < 16; partition++) {
+            List<NodeId> owners = owners(cluster, "a", partition);
+            assertThat(owners(cluster, "b", partition)).isEqualTo(owners);
+            assertThat(owners(cluster, "c", partition)).isEqualTo(owners);
         }
     }
 
@@ -210,9 +211,7 @@ class ClusterTest {
             Ring ring = Objects.requireNonNull(stranger.ringIfFormed());
             assertThat(ring.member(stranger.self())).isNull();
             assertThat(ring.member(former)).isNotNull();
-            assertThatThrownBy(
-                            () -> TestCluster.strings(client).put("key", "value", CallOptions.at(ConsistencyLevel.ALL)))
-                    .isInstanceOf(MurmurException.Unavailable.class);
+            awaitUnavailableAtAll(TestCluster.strings(client), "value");
             TestCluster.strings(client).put("key", "value", QUORUM);
         }
     }
@@ -275,6 +274,16 @@ class ClusterTest {
                 assertThat(cache.get("key-" + i, QUORUM)).contains("value-" + i);
             }
         }
+    }
+
+    /** A client retries until its timeout, so that is short. A stall of the machine then gives a timeout, which is retried. */
+    private static void awaitUnavailableAtAll(BlockingCache<String, String> cache, String value) {
+        CallOptions brief = CallOptions.at(ConsistencyLevel.ALL).withTimeout(Duration.ofMillis(300));
+        Await.until("a write at ALL is unavailable", () -> {
+            Throwable failure = catchThrowable(() -> cache.put("key", value, brief));
+            assertThat(failure).isInstanceOfAny(MurmurException.Unavailable.class, MurmurException.Timeout.class);
+            return failure instanceof MurmurException.Unavailable;
+        });
     }
 
     private static long ownedBy(TestCluster cluster, String observer, NodeId owner) {

@@ -20,12 +20,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three node processes, each on a small file system of its own that is filled and emptied again. Needs root, to mount them. */
-@Tag("slow")
 class FullDiskTest {
 
     private static final int NODES = 3;
@@ -39,12 +37,22 @@ class FullDiskTest {
     Path folder = Path.of("");
 
     /** Where nothing must stay free the file system itself says that it is full, in the middle of whatever is being written. */
-    @ParameterizedTest
-    @ValueSource(strings = {"0.05", "0"})
-    void aFullDiskRefusesWritesByNameAndNothingElseAndIsOverOnceThereIsRoom(String floor) throws Exception {
+    @Test
+    @Tag("slow")
+    void aFullDiskRefusesWritesByNameAndNothingElseAndIsOverOnceThereIsRoom() throws Exception {
+        fillAndEmpty("0");
+    }
+
+    @Test
+    @Tag("soak")
+    void refusesWritesBelowTheFreeDiskFloorUntilThereIsRoom() throws Exception {
+        fillAndEmpty("0.05");
+    }
+
+    private void fillAndEmpty(String floor) throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
         try (LocalCluster cluster = cluster(floor)) {
-            try (MurmurClient client = client(cluster)) {
+            try (MurmurClient client = NodeProcesses.client(cluster)) {
                 BlockingCache<String, String> cache = TestCluster.strings(client);
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "before-" + key, ALL);
@@ -149,7 +157,7 @@ class FullDiskTest {
     private LocalCluster cluster(String floor) throws Exception {
         LocalCluster cluster = new LocalCluster(
                 folder.resolve("cluster"),
-                24_000 + (int) (ProcessHandle.current().pid() % 90) * 10,
+                NodeProcesses.basePort(),
                 NODES,
                 NODES,
                 List.of(
@@ -158,12 +166,13 @@ class FullDiskTest {
                         "--set",
                         "shards=1",
                         "--set",
+                        "resp.hold-sockets=false",
+                        "--set",
                         "storage.memtable-bytes=1MiB",
                         "--set",
                         "storage.log-segment-bytes=1MiB"),
                 List.of("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         cluster.prepareFolder();
-        cluster.checkPorts();
         for (int node = 0; node < NODES; node++) {
             Path image = folder.resolve(LocalCluster.name(node) + ".image");
             try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -173,10 +182,7 @@ class FullDiskTest {
             run("mkfs.ext4", "-q", "-m", "0", image.toString());
             run("mount", "-o", "loop", image.toString(), mount(node).toString());
         }
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        NodeProcesses.startAll(cluster);
         return cluster;
     }
 
@@ -186,13 +192,5 @@ class FullDiskTest {
         assertThat(process.waitFor())
                 .as("%s: %s", String.join(" ", command), said)
                 .isZero();
-    }
-
-    private static MurmurClient client(LocalCluster cluster) {
-        MurmurClient.Builder builder = MurmurClient.builder();
-        for (int node = 0; node < NODES; node++) {
-            builder.seed(cluster.address(node));
-        }
-        return builder.build();
     }
 }

@@ -18,7 +18,7 @@ import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.contract.NetworkContract;
-import io.murmur.storage.FileDisk;
+import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.Identity;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.Connection;

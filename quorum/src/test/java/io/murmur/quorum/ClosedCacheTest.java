@@ -15,6 +15,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.quorum.common.QuorumSettings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,370 @@
+package io.murmur.quorum.replica;
+
+import static io.murmur.quorum.Bench.KEY;
+import static io.murmur.quorum.Bench.SECOND;
+import static io.murmur.quorum.Bench.WALL_MILLIS;
+import static io.murmur.quorum.Bench.live;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.Refused;
+import io.murmur.cluster.message.PeerReply.WriteReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PeerRequest.Read;
+import io.murmur.cluster.message.PeerRequest.ReadDigest;
+import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.Bench;
+import io.murmur.quorum.Layouts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What an owner answers to another node's coordinator. */
+class ReplicaTest {
+
+    private final Bench bench = new Bench();
+
+    @Test
+    void aJoinIsAcknowledgedOnlyOnceTheStorageHasSaidThatItIsDurable() {
+        bench.storage.isSlow = true;
+
+        write(live(WALL_MILLIS, "value"));
+
+        assertThat(bench.sent).isEmpty();
+        bench.storage.catchUp();
+        assertThat(reply()).isEqualTo(new WriteReply(256, 1, null));
+        assertThat(bench.sent.get(0).to()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void aJoinThatMeetsAGreaterCellIsToldItsVersion() {
+        Cell greater = live(WALL_MILLIS + 5, "greater");
+        bench.storage.held.put(KEY, greater);
+
+        write(live(WALL_MILLIS, "value"));
+
+        assertThat(reply()).isEqualTo(new WriteReply(256, 1, greater.version()));
+        assertThat(bench.storage.held.get(KEY)).isEqualTo(greater);
+    }
+
+    /** What stands for what has been forgotten is greater, but no read meets it. */
+    @Test
+    void aJoinOfWhatIsOlderThanTheForgottenDeadDoesNotCount() {
+        Cell forgotten = new Cell.Tombstone(Version.before(WALL_MILLIS + 5));
+        bench.storage.held.put(KEY, forgotten);
+
+        write(live(WALL_MILLIS, "value"));
+
+        assertThat(reply()).isEqualTo(new PeerReply.BallotRejected(256, 1, forgotten.version()));
+    }
+
+    @Test
+    void aJoinThatComesTwiceIsAcknowledgedTwiceAndChangesNothing() {
+        Cell cell = live(WALL_MILLIS, "value");
+
+        write(cell);
+        write(cell);
+
+        assertThat(bench.sent).extracting(Bench.Sent::message).containsOnly(new WriteReply(256, 1, null));
+        assertThat(bench.storage.held.get(KEY)).isEqualTo(cell);
+    }
+
+    @Test
+    void aReadIsAnsweredWithTheCellAndADigestReadWithItsDigest() {
+        Cell cell = live(WALL_MILLIS, "value");
+        bench.storage.held.put(KEY, cell);
+
+        bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), KEY));
+        bench.receive(SECOND, new ReadDigest(512, 1, bench.inFiveSeconds(), KEY));
+
+        assertThat(bench.sent)
+                .extracting(Bench.Sent::message)
+                .containsExactly(
+                        new PeerReply.ReadReply(256, 1, cell), new PeerReply.DigestReply(512, 1, Digest.of(cell)));
+    }
+
+    @Test
+    void nothingHeldIsAnAnswer() {
+        bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), KEY));
+        bench.receive(SECOND, new ReadDigest(512, 1, bench.inFiveSeconds(), KEY));
+
+        assertThat(bench.sent)
+                .extracting(Bench.Sent::message)
+                .containsExactly(new PeerReply.ReadReply(256, 1, null), new PeerReply.DigestReply(512, 1, null));
+    }
+
+    @Test
+    void expiredWorkIsDroppedUndoneAndUnanswered() {
+        bench.receive(SECOND, new Write(256, 1, bench.nanos(), KEY, live(WALL_MILLIS, "value")));
+        bench.receive(SECOND, new Read(512, 1, bench.nanos() - 1, KEY));
+
+        assertThat(bench.sent).isEmpty();
+        assertThat(bench.storage.writes + bench.storage.reads).isZero();
+        assertThat(bench.shard.statistics().expiredRequests()).isEqualTo(2);
+    }
+
+    @Test
+    void whoDoesNotOwnTheKeySaysSoWithTheEpochOfItsRing() {
+        bench.ring = Layouts.atEpoch(7, Layouts.withoutOwnersInFirstRegion());
+
+        bench.receive(SECOND, new Write(256, 7, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
+
+        assertThat(reply()).isEqualTo(new Refused(256, 7, new Failure.StaleRing(7, Effect.NONE)));
+        assertThat(bench.storage.writes).isZero();
+        assertThat(bench.shard.statistics().replicaRefusals()).isEqualTo(1);
+    }
+
+    /** Its quorum need not meet those of today, though this node owns the key by both rings. */
+    @Test
+    void aRequestOfAnOlderRingIsRefused() {
+        bench.ring = Layouts.atEpoch(7, bench.ring);
+
+        bench.receive(SECOND, new Read(256, 6, bench.inFiveSeconds(), KEY));
+        bench.receive(SECOND, new ReadDigest(256, 1, bench.inFiveSeconds(), KEY));
+        bench.receive(SECOND, new Write(256, 6, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
+
+        assertThat(bench.sent).hasSize(3);
+        assertThat(reply()).isEqualTo(new Refused(256, 7, new Failure.StaleRing(7, Effect.NONE)));
+        assertThat(bench.storage.writes + bench.storage.reads).isZero();
+        assertThat(bench.askedForRing).isEmpty();
+    }
+
+    /** What counts is since when the partition is as it is, not the epoch of the ring. */
+    @Test
+    void aRequestOfAnOlderRingInWhichThePartitionWasTheSameIsServed() {
+        Ring ring = bench.ring;
+        bench.ring = new Ring(
+                7,
+                ring.partitions(),
+                ring.replicas(),
+                ring.members(),
+                Collections.nCopies(ring.partitions(), ring.owners(0)),
+                ring.voters(),
+                Collections.nCopies(ring.partitions(), 3L),
+                null);
+
+        bench.receive(SECOND, new Read(256, 3, bench.inFiveSeconds(), KEY));
+
+        assertThat(reply()).isEqualTo(new PeerReply.ReadReply(256, 7, null));
+    }
+
+    @Test
+    void aRequestOfANewerRingWaitsForTheRing() {
+        bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
+
+        assertThat(bench.askedForRing).containsExactly(SECOND);
+        assertThat(bench.sent).isEmpty();
+        assertThat(bench.storage.writes).isZero();
+        assertThat(bench.shard.statistics().parkedRequests()).isEqualTo(1);
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+
+        assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
+        assertThat(bench.timersWaiting()).isZero();
+    }
+
+    @Test
+    void parkedRequestsAreServedInTheOrderInWhichTheyCame() {
+        for (int id = 1; id <= 20; id++) {
+            bench.receive(SECOND, new Read(id << 8, 2, bench.inFiveSeconds(), KEY));
+        }
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+
+        assertThat(bench.sent).hasSize(20).extracting(one -> one.message().id()).isSorted();
+    }
+
+    @Test
+    void aParkedRequestGoesOnWaitingWhileTheRingIsTooOldAndIsRefusedByOneThatIsNewerStill() {
+        bench.receive(SECOND, new Read(256, 3, bench.inFiveSeconds(), KEY));
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+        assertThat(bench.sent).isEmpty();
+        bench.adopt(Layouts.atEpoch(4, bench.ring));
+
+        assertThat(reply()).isEqualTo(new Refused(256, 4, new Failure.StaleRing(4, Effect.NONE)));
+        assertThat(bench.storage.reads).isZero();
+    }
+
+    @Test
+    void aParkedRequestIsDroppedAtItsDeadline() {
+        bench.receive(SECOND, new Read(256, 2, bench.nanos() + 1_000_000, KEY));
+        bench.receive(SECOND, new Read(512, 2, bench.nanos() + 3_000_000, KEY));
+        bench.pass(Duration.ofMillis(1));
+        assertThat(bench.shard.statistics().expiredRequests()).isEqualTo(1);
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+
+        assertThat(reply()).isEqualTo(new PeerReply.ReadReply(512, 2, null));
+        assertThat(bench.storage.reads).isEqualTo(1);
+    }
+
+    @Test
+    void oneRequestMoreThanMayBeParkedIsRefusedAsOverloadedUntilThereIsRoomAgain() {
+        for (int id = 1; id <= ParkedRequests.MAX_REQUESTS; id++) {
+            bench.receive(SECOND, new Read(id << 8, 2, bench.nanos() + 1_000_000, KEY));
+        }
+        assertThat(bench.sent).isEmpty();
+
+        bench.receive(SECOND, new Read(256, 2, bench.inFiveSeconds(), KEY));
+
+        assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.Overloaded.class);
+        bench.sent.clear();
+        bench.pass(Duration.ofMillis(1));
+        bench.receive(SECOND, new Read(256, 2, bench.inFiveSeconds(), KEY));
+        assertThat(bench.sent).isEmpty();
+    }
+
+    @Test
+    void parkedValuesAreBoundedInBytesToo() {
+        Cell large = new Cell.Live(Bench.version(WALL_MILLIS, SECOND), Cell.NEVER, new byte[8 << 20]);
+        for (long bytes = 0; bytes + (8 << 20) <= ParkedRequests.MAX_BYTES; bytes += 8 << 20) {
+            bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, large));
+        }
+        assertThat(bench.sent).isEmpty();
+
+        bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, large));
+
+        assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.Overloaded.class);
+        bench.sent.clear();
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+        assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
+    }
+
+    /** It takes part in reads and writes before it owns anything: its copy counts among the next owners. */
+    @Test
+    void whoIsToBeAnOwnerServesAsOne() {
+        bench.adopt(Layouts.moving(2, Layouts.members(4), Layouts.nodes(2, 3, 4), Layouts.nodes(1, 2, 3)));
+
+        bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
+
+        assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
+    }
+
+    /** Whoever catches up from here asks after the ring was adopted, and must find the writes of before. */
+    @Test
+    void aJoinThatWasAcceptedByAnOlderRingIsWithTheStorageBeforeTheNewerIsSeen() {
+        bench.storage.isSlow = true;
+        write(live(WALL_MILLIS, "value"));
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+        List<Cell> seen = new ArrayList<>();
+
+        bench.storage.settled(() -> seen.add(bench.storage.held.get(KEY)));
+        bench.storage.catchUp();
+
+        assertThat(seen).containsExactly(live(WALL_MILLIS, "value"));
+    }
+
+    @Test
+    void aVersionUpToTheDriftBoundAheadIsTakenAndOneBeyondIsRefused() {
+        write(live(WALL_MILLIS + 500, "just right"));
+        assertThat(reply()).isEqualTo(new WriteReply(256, 1, null));
+        bench.sent.clear();
+
+        write(live(WALL_MILLIS + 501, "too far ahead"));
+
+        assertThat(reply()).isEqualTo(new Refused(256, 1, new Failure.ClockDrift(1, Effect.NONE)));
+        assertThat(bench.storage.writes).isEqualTo(1);
+    }
+
+    @Test
+    void whatIsTooFarAheadIsReadAllTheSame() {
+        Cell cell = live(WALL_MILLIS + 10_000, "from before the clock was set back");
+        bench.storage.held.put(KEY, cell);
+
+        bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), KEY));
+
+        assertThat(reply()).isEqualTo(new PeerReply.ReadReply(256, 1, cell));
+    }
+
+    @Test
+    void aJoinedVersionMovesTheOwnClockSoThatTheNextOwnWriteIsAboveIt() {
+        Cell cell = live(WALL_MILLIS + 300, "ahead");
+        write(cell);
+
+        bench.put("later", Level.ONE);
+
+        assertThat(bench.result(Written.class).version().isAfter(cell.version()))
+                .isTrue();
+    }
+
+    @Test
+    void anUnknownCacheIsABadRequest() {
+        bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), Key.of("foreign", "key")));
+
+        assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.BadRequest.class);
+    }
+
+    @Test
+    void everyFaultOfTheStorageHasItsName() {
+        Map<StorageFault, Failure> ofRead = new EnumMap<>(StorageFault.class);
+        Map<StorageFault, Failure> ofJoin = new EnumMap<>(StorageFault.class);
+        for (StorageFault fault : StorageFault.values()) {
+            bench.storage.fault = fault;
+            bench.sent.clear();
+            bench.receive(SECOND, new Read(256, 1, bench.inFiveSeconds(), KEY));
+            bench.receive(SECOND, new ReadDigest(256, 1, bench.inFiveSeconds(), KEY));
+            assertThat(bench.sent.get(1)).isEqualTo(bench.sent.get(0));
+            ofRead.put(fault, ((Refused) reply()).failure());
+            bench.sent.clear();
+            write(live(WALL_MILLIS, "value"));
+            ofJoin.put(fault, ((Refused) reply()).failure());
+        }
+
+        Failure unread = new Failure.StorageFailed("told so", Effect.NONE);
+        Failure unknown = new Failure.StorageFailed("told so", Effect.UNKNOWN);
+        Failure busy = new Failure.Overloaded("a replica's storage: told so");
+        assertThat(ofRead)
+                .containsExactlyInAnyOrderEntriesOf(Map.of(
+                        StorageFault.DISK_FULL, unread,
+                        StorageFault.DAMAGED, unread,
+                        StorageFault.STOPPED, unread,
+                        StorageFault.OVERLOADED, busy));
+        assertThat(ofJoin)
+                .containsExactlyInAnyOrderEntriesOf(Map.of(
+                        StorageFault.DISK_FULL, unknown,
+                        StorageFault.DAMAGED, unknown,
+                        StorageFault.STOPPED, unknown,
+                        StorageFault.OVERLOADED, busy));
+    }
+
+    @Test
+    void onAFullDiskWhatIsThereAlreadyIsHeldAndNothingElseIsTaken() {
+        Cell held = live(WALL_MILLIS, "held");
+        write(held);
+        bench.storage.isFull = true;
+
+        bench.sent.clear();
+        write(held);
+        assertThat(reply()).isInstanceOf(WriteReply.class);
+
+        bench.sent.clear();
+        write(live(WALL_MILLIS + 1, "newer"));
+        assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.StorageFailed.class);
+    }
+
+    private void write(Cell cell) {
+        bench.receive(SECOND, new Write(256, 1, bench.inFiveSeconds(), KEY, cell));
+    }
+
+    private PeerReply reply() {
+        PeerReply reply = (PeerReply) bench.sent.get(0).message();
+        assertThat(bench.sent).extracting(Bench.Sent::message).containsOnly(reply);
+        assertThat(bench.sentTo(SECOND, PeerRequest.class)).isEmpty();
+        return reply;
+    }
+}

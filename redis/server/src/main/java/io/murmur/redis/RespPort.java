@@ -1,0 +1,332 @@
+package io.murmur.redis;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.murmur.cluster.message.Publication;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.backend.Backend;
+import io.murmur.redis.backend.ChangeBackend;
+import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.admin.AclCommands;
+import io.murmur.redis.command.admin.CommandPages;
+import io.murmur.redis.command.admin.HotKeysCommands;
+import io.murmur.redis.command.admin.LatencyCommands;
+import io.murmur.redis.command.admin.MemoryCommands;
+import io.murmur.redis.command.admin.MonitorCommand;
+import io.murmur.redis.command.admin.ServerCommands;
+import io.murmur.redis.command.admin.SlowLogCommands;
+import io.murmur.redis.command.cluster.ClusterCommands;
+import io.murmur.redis.command.cluster.MasterNotices;
+import io.murmur.redis.command.cluster.SentinelCommands;
+import io.murmur.redis.command.cluster.SlotMap;
+import io.murmur.redis.command.connection.ClientCommands;
+import io.murmur.redis.command.connection.ConnectionCommands;
+import io.murmur.redis.command.connection.MurmurCommands;
+import io.murmur.redis.command.connection.SubscribeCommands;
+import io.murmur.redis.command.connection.TransactionCommands;
+import io.murmur.redis.command.connection.WaitCommand;
+import io.murmur.redis.command.data.DataCommands;
+import io.murmur.redis.keyspace.CallKeyspace;
+import io.murmur.redis.keyspace.ClusterKeyspace;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.monitor.CommandWatch;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.ClientWrites;
+import io.murmur.redis.pubsub.KeyNotices;
+import io.murmur.redis.script.ScriptCommands;
+import io.murmur.redis.server.Pauses;
+import io.murmur.redis.server.RespServer;
+import io.murmur.redis.server.SocketKeeper;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.security.Security;
+import io.murmur.transport.ByteBudget;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Redis server of one node: assembles the commands and the network server on top of a {@link Backend}.
+ *
+ * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it. In between
+ * it reports the events that Redis clients can subscribe to: {@link #received}, {@link #answered} and {@link #expired}.
+ * Thread-safe.
+ */
+public final class RespPort implements RespServer.Host {
+
+    /** Interval between checks for failed nodes, expired tracked keys and throughput. */
+    private static final long LOOK_MILLIS = CommandWatch.TURN_MILLIS;
+
+    private final RespSettings settings;
+    private final Backend backend;
+    private final NodeFacts node;
+    private final ScriptCommands scripts;
+    private final Commands commands;
+    private final Statistics statistics;
+    private final RespServer server;
+    private final ClusterKeyspace keyspace;
+    private final Channels channels;
+    private final KeyNotices notices;
+    private final MasterNotices masterNotices;
+    private final @Nullable SocketKeeper keeper;
+
+    /** What was known of the cluster when it was looked last and nearly all nodes served. */
+    private volatile @Nullable RedisTopology seen;
+
+    /**
+     * @param security null if security is off
+     * @param requestBytes the memory budget for long requests, shared with the node's other ports
+     * @param otherSockets the open connections to the node's cluster port, which {@link SocketKeeper} holds as well
+     */
+    public RespPort(
+            RespSettings settings,
+            Backend backend,
+            @Nullable Security security,
+            ByteBudget requestBytes,
+            Supplier<Collection<Channel>> otherSockets) {
+        this.settings = settings;
+        this.backend = backend;
+        this.node = backend.node();
+        this.channels = new Channels(backend.cluster()::broadcast);
+        this.notices = new KeyNotices(channels::publish);
+        this.keyspace = new ClusterKeyspace(backend.data(), node, notices);
+        Keyspace keys = new CallKeyspace(keyspace);
+        this.scripts = new ScriptCommands(keys);
+        this.commands = new Commands(groups(keys, security));
+        this.statistics = new Statistics(commands);
+        statistics.watch().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
+        this.server = new RespServer(
+                this, commands, statistics, security, settings.maxConnections(), requestBytes, new Pauses());
+        backend.changes().listen(server.tracking());
+        this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::wallMillis);
+        this.keeper = settings.holdsSockets() && SocketKeeper.isOfUse()
+                ? new SocketKeeper(server::listening, otherSockets)
+                : null;
+        node.caches().onChanged(this::cachesChanged);
+    }
+
+    private List<CommandGroup> groups(Keyspace keys, @Nullable Security security) {
+        Supplier<RespServer> port = () -> Objects.requireNonNull(server());
+        List<CommandGroup> groups = List.of(
+                new ConnectionCommands(node.caches(), security, this::channels, this::statistics),
+                new ClientCommands(port::get),
+                new ServerCommands(node, port::get, this::statistics, backend.cluster()),
+                new MemoryCommands(keys, node, port::get),
+                new SlowLogCommands(this::statistics),
+                new LatencyCommands(this::statistics),
+                new MonitorCommand(this::statistics),
+                new HotKeysCommands(this::statistics),
+                new CommandPages(this::commands),
+                new AclCommands(this::commands, this::statistics, this, security),
+                new ClusterCommands(backend.cluster()::topology, backend.data()::visitLocalKeys, security != null),
+                new SentinelCommands(this::toldTopology, node.clock()::wallMillis),
+                new SubscribeCommands(this::channels),
+                new MurmurCommands(node.caches()),
+                new WaitCommand(this::holders),
+                new TransactionCommands(keys),
+                scripts);
+        List<CommandGroup> all = new ArrayList<>(groups);
+        all.addAll(DataCommands.of(keys, maxValueBytes(), keyspace.waiters(), this::accessCount, new Random()));
+        return all;
+    }
+
+    private long accessCount(byte[] key) {
+        return statistics.watch().hotKeys().calls(key);
+    }
+
+    /** Delivers a message that was published on another node to this node's subscribers. */
+    public void received(Publication message) {
+        channels.tell(message);
+    }
+
+    /** Publishes the keyspace notification for a key that has expired. */
+    public void expired(Key key) {
+        notices.expired(listeners(key), key.bytes(), events(key));
+    }
+
+    /** Returns the cache of those who hear of a key: who chooses by prefix is in the port's own. */
+    private String listeners(Key key) {
+        return settings.choosesByPrefix() ? settings.cache().name() : key.cache();
+    }
+
+    /** What is kept for a cache beside its entries is nobody's. */
+    private Set<KeyEvent> events(Key key) {
+        CacheSettings cache = node.caches().get(key.cache());
+        return cache == null || ReservedKey.is(key) ? Set.of() : cache.events();
+    }
+
+    /** Tells Redis clients what a client of another protocol has written. From any thread. */
+    public void answered(ClientRequest request, ClientReply reply) {
+        ClientWrites.each(request, reply, (key, command, change) -> {
+            Set<KeyEvent> events = events(key);
+            if (!events.isEmpty()) {
+                notices.changed(listeners(key), key.bytes(), events, command, change);
+            }
+        });
+    }
+
+    public RespServer server() {
+        return server;
+    }
+
+    /**
+     * Opens the port and starts the periodic checks.
+     *
+     * @param loops the event loops that serve the connections
+     * @param timer runs the periodic checks, which are short
+     * @param worker computes slot maps, which takes too long for an event loop
+     */
+    public void listen(
+            EventLoopGroup acceptor,
+            EventLoopGroup loops,
+            RespServer.Binding binding,
+            ScheduledExecutorService timer,
+            Executor worker)
+            throws IOException {
+        server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, binding);
+        timer.scheduleWithFixedDelay(() -> look(worker), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        Thread.ofPlatform().daemon().name("warm-up").start(() -> {
+            MemoryCommands.warmUp();
+            scripts.warmUp();
+        });
+    }
+
+    /** Who has gone, and for which slots clients are led here. */
+    private void look(Executor worker) {
+        statistics.look();
+        server.tracking().look(node.clock().wallMillis());
+        // Not on the shard that was asked last, whose calls would wait for the maps.
+        masterNotices.look().thenAcceptAsync(this::lead, worker);
+    }
+
+    private void lead(RedisTopology now) {
+        if (!now.equals(seen) && now.isNearlyWhole()) {
+            seen = now;
+            int replicas = cache().replicas();
+            server.redirects().lead(SlotMap.ledHere(now, replicas), SlotMap.elsewhere(now, replicas));
+        }
+    }
+
+    /** Has clients go to other nodes, takes no new ones, and ends their connections once they have their answers. Blocks. */
+    public void drain() {
+        if (keeper != null) {
+            keeper.nodeStops();
+        }
+        // Whoever is not told finds its connection closed.
+        RedisTopology last = masterNotices
+                .look()
+                .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                .exceptionally(failure -> null)
+                .join();
+        server.drain(last == null ? Collections.nCopies(Slots.COUNT, "") : SlotMap.elsewhere(last, cache().replicas()));
+    }
+
+    /** Ends whoever is left. */
+    public void closeConnections() {
+        server.closeConnections();
+        if (keeper != null) {
+            keeper.stop();
+        }
+    }
+
+    /** Has each connection go by what its cache is like now. */
+    private void cachesChanged() {
+        server.each(session -> session.renewCaches(this::newest));
+    }
+
+    public Statistics statistics() {
+        return statistics;
+    }
+
+    @Override
+    public Channels channels() {
+        return channels;
+    }
+
+    @Override
+    public ChangeBackend tracker() {
+        return backend.changes();
+    }
+
+    public Commands commands() {
+        return commands;
+    }
+
+    // ---- what the port asks
+
+    @Override
+    public CacheSettings cache() {
+        return newest(settings.cache());
+    }
+
+    @Override
+    public CacheSettings cacheOf(ClientSession session, byte[] key) {
+        CacheSettings named = settings.choosesByPrefix() && session.isInOwnCache() ? byPrefix(key) : null;
+        return named == null ? session.cache() : named;
+    }
+
+    private @Nullable CacheSettings byPrefix(byte[] key) {
+        for (int end = 0; end < key.length && end <= CacheSettings.MAX_NAME_LENGTH; end++) {
+            if (key[end] == ':') {
+                return node.caches().get(new String(key, 0, end, US_ASCII));
+            }
+        }
+        return null;
+    }
+
+    private CacheSettings newest(CacheSettings cache) {
+        CacheSettings now = node.caches().get(cache.name());
+        return now == null ? cache : now;
+    }
+
+    @Override
+    public int maxValueBytes() {
+        return node.profile().limits().maxValueBytes();
+    }
+
+    @Override
+    public @Nullable String notReadyBecause() {
+        return backend.cluster().notReadyBecause();
+    }
+
+    @Override
+    public void expect(ClientSession session, List<byte[]> keys) {
+        keyspace.expect(session, keys, key -> cacheOf(session, key).name());
+    }
+
+    // ---- the cluster
+
+    /** Returns the topology for Sentinel replies: subscribers are notified when a node in it fails later. */
+    private CompletableFuture<RedisTopology> toldTopology() {
+        return masterNotices.look();
+    }
+
+    private CompletableFuture<Integer> holders(Key key, Version version) {
+        CacheSettings cache = node.caches().get(key.cache());
+        int replicas = cache == null ? settings.cache().replicas() : cache.replicas();
+        return backend.data().countHolders(key, replicas, version);
+    }
+}

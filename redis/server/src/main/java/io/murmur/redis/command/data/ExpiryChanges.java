@@ -1,0 +1,100 @@
+package io.murmur.redis.command.data;
+
+import static io.murmur.redis.command.data.StringChanges.put;
+
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.model.Cell;
+import io.murmur.model.TaggedValue;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.value.HashFields;
+import io.murmur.redis.value.MemberSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Functions that Redis' commands on expiry apply to a key. Pure. */
+final class ExpiryChanges {
+
+    private ExpiryChanges() {}
+
+    /** When a new expiry is taken. */
+    enum Condition {
+        /** There is none yet. */
+        NX,
+        /** There is one. */
+        XX,
+        /** It is later; never is latest. */
+        GT,
+        /** It is earlier. */
+        LT;
+
+        boolean isMetBy(long formerMillis, long nextMillis) {
+            return switch (this) {
+                case NX -> formerMillis == Cell.NEVER;
+                case XX -> formerMillis != Cell.NEVER;
+                case GT -> formerMillis != Cell.NEVER && nextMillis > formerMillis;
+                case LT -> formerMillis == Cell.NEVER || nextMillis < formerMillis;
+            };
+        }
+    }
+
+    static ChangeFunction<Reply> expire(Lifetime lifetime, Set<Condition> conditions) {
+        return (current, now) -> {
+            if (current == null) {
+                return new Step.Keep<>(Reply.ZERO);
+            }
+            long ofParts = lastOfParts(current, now);
+            long former = current.expiresAtMillis() == ofParts ? Cell.NEVER : current.expiresAtMillis();
+            long next = lifetime.expiresAtMillis(current, now);
+            return conditions.stream().allMatch(condition -> condition.isMetBy(former, next))
+                    ? put(current.value(), Math.min(next, ofParts), now, Reply.ONE)
+                    : new Step.Keep<>(Reply.ZERO);
+        };
+    }
+
+    /** When the last field or member of a key expires, and the key with it; {@link Cell#NEVER} when not all do. */
+    private static long lastOfParts(Cell.Live current, long nowMillis) {
+        TaggedValue.Kind kind = TaggedValue.kindOf(current.value());
+        if (kind == TaggedValue.Kind.HASH) {
+            return HashFields.of(current, nowMillis).lastExpiresAtMillis();
+        }
+        return kind == TaggedValue.Kind.EXPIRING_SET
+                ? MemberSet.of(current, nowMillis).lastExpiresAtMillis()
+                : Cell.NEVER;
+    }
+
+    static ChangeFunction<Reply> persist() {
+        return (current, now) -> {
+            long ofParts = current == null ? Cell.NEVER : lastOfParts(current, now);
+            return current == null || current.expiresAtMillis() == ofParts
+                    ? new Step.Keep<>(Reply.ZERO)
+                    : new Step.Put<>(current.value(), ofParts, Reply.ONE);
+        };
+    }
+
+    /** What TTL and the like answer. */
+    enum Form {
+        SECONDS_LEFT,
+        MILLIS_LEFT,
+        AT_SECOND,
+        AT_MILLI;
+
+        /** @param at when it expires; null when it is not there */
+        Reply of(@Nullable Long at, long nowMillis) {
+            if (at == null) {
+                return Reply.number(-2);
+            }
+            if (at == Cell.NEVER) {
+                return Reply.number(-1);
+            }
+            long left = Math.max(0, at - nowMillis);
+            return Reply.number(
+                    switch (this) {
+                        case SECONDS_LEFT -> (left + 500) / 1000;
+                        case MILLIS_LEFT -> left;
+                        case AT_SECOND -> at / 1000 + (at % 1000 + 500) / 1000;
+                        case AT_MILLI -> at;
+                    });
+        }
+    }
+}

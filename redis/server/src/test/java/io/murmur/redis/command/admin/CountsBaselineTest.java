@@ -1,0 +1,40 @@
+package io.murmur.redis.command.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.redis.backend.CacheCounts;
+import io.murmur.redis.backend.NodeFacts.Usage;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Counts of caches since CONFIG RESETSTAT. */
+class CountsBaselineTest {
+
+    private Usage use = Usage.NONE;
+    private final CountsBaseline baseline =
+            new CountsBaseline(() -> CompletableFuture.completedFuture(Map.of("a", use)));
+
+    private Map<String, CacheCounts> toldAt(long hits, long misses, long expired, long evicted) {
+        use = new Usage(new CacheCounts(hits, misses, expired, evicted), 0);
+        return baseline.sinceReset().join();
+    }
+
+    @Test
+    void eachCountBeginsAnewAtAReset() {
+        assertThat(toldAt(10, 20, 3, 40)).containsEntry("a", new CacheCounts(10, 20, 3, 40));
+
+        baseline.reset().join();
+
+        assertThat(toldAt(11, 22, 6, 44)).containsEntry("a", new CacheCounts(1, 2, 3, 4));
+    }
+
+    @Test
+    void aCounterThatHasBegunAgainIsToldWholeFromThenOn() {
+        toldAt(10, 20, 3, 40);
+        baseline.reset().join();
+
+        assertThat(toldAt(11, 20, 3, 5)).containsEntry("a", new CacheCounts(1, 0, 0, 5));
+        assertThat(toldAt(11, 20, 3, 50)).containsEntry("a", new CacheCounts(1, 0, 0, 50));
+    }
+}
