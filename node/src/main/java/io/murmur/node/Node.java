@@ -241,7 +241,7 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void listenForRedisClients(RespPort redis, int port) throws IOException {
-        shards().forEach(shard -> shard.loop().execute(() -> shard.quorum().expiries().tell(redis::expired)));
+        shards().forEach(shard -> shard.loop().execute(() -> shard.cache().expiries().tell(redis::expired)));
         redis.listen(
                 acceptor,
                 loops,

@@ -1,12 +1,12 @@
 package io.murmur.scenarios;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.quorum.ChangeTracker;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
 import java.nio.charset.StandardCharsets;

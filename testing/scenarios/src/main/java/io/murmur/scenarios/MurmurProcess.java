@@ -1,6 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -39,10 +40,9 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.KeysCall;
-import io.murmur.quorum.KeysOutcome;
-import io.murmur.quorum.QuorumSettings;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
@@ -216,7 +216,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (!hasBegun) {
             hasBegun = true;
             for (EngineShard shard : engine.shards()) {
-                bug.atStart(engine.store().purgeBoundaries(shard.index()), memory.purgeAfter, environment);
+                bug.atStart(engine.store().purgeBoundaries(shard.index()), memory.purgeAfter(), environment);
             }
         }
     }
@@ -333,7 +333,7 @@ final class MurmurProcess implements SimulatedProcess {
                 membership,
                 store(membership.partitions()),
                 index -> QuorumSettings.of(caches, index)
-                        .withForgottenAfter(memory.purgeAfter)
+                        .withForgottenAfter(memory.purgeAfter())
                         .withTimeouts(LONGEST_CALL)
                         .withShards(shards),
                 this::hints,
@@ -389,7 +389,7 @@ final class MurmurProcess implements SimulatedProcess {
         return new HintSettings(
                 index,
                 shards,
-                bug.inHintWindow(memory.hintWindow),
+                bug.inHintWindow(memory.hintWindow()),
                 FEW_BYTES,
                 usual.hintsPerSecondToTheLiving(),
                 usual.bytesPerSecondToTheLiving(),
@@ -410,7 +410,7 @@ final class MurmurProcess implements SimulatedProcess {
                 16,
                 64,
                 isPurgedOften ? OFTEN : SELDOM,
-                memory.purgeAfter,
+                memory.purgeAfter(),
                 caches::replicas);
     }
 
@@ -428,7 +428,7 @@ final class MurmurProcess implements SimulatedProcess {
                         .sum(),
                 "values evicted",
                 engine.shards().stream()
-                        .flatMap(shard -> shard.quorum().cacheUses().values().stream())
+                        .flatMap(shard -> shard.cache().uses().values().stream())
                         .mapToLong(CacheUse::evicted)
                         .sum());
     }

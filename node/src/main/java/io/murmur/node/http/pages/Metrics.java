@@ -2,6 +2,7 @@ package io.murmur.node.http.pages;
 
 import com.google.common.collect.Maps;
 import io.murmur.antientropy.SyncStatistics;
+import io.murmur.cache.eviction.CacheUse;
 import io.murmur.cluster.Rebuild;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -18,8 +19,7 @@ import io.murmur.node.http.Pages;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.murmur.protocol.wire.MessageCodec;
-import io.murmur.quorum.CacheUse;
-import io.murmur.quorum.QuorumStatistics;
+import io.murmur.quorum.common.QuorumStatistics;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.server.RespServer;
 import io.murmur.storage.runtime.Durations;
@@ -81,7 +81,7 @@ final class Metrics implements Pages {
                 shard.sync().statistics(),
                 hints == null ? null : hints.statistics(),
                 damagedSlots(shard),
-                shard.quorum().cacheUses());
+                shard.cache().uses());
     }
 
     private int damagedSlots(EngineShard shard) {
@@ -207,11 +207,11 @@ final class Metrics implements Pages {
         Latencies all = new Latencies();
         samples.forEach(sample -> all.add(sample.latencies()));
         List<HistogramDataPointSnapshot> durations = new ArrayList<>();
-        all.histograms.forEach((operation, histogram) -> durations.add(Scrape.durations(
+        all.histograms().forEach((operation, histogram) -> durations.add(Scrape.durations(
                 Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
                 Latencies.boundsMicros(),
-                histogram.buckets,
-                histogram.sumNanos)));
+                histogram.buckets(),
+                histogram.sumNanos())));
         page.histogram(
                 "murmur_request_duration_seconds",
                 "How long calls took at their coordinator; of those answered at once one in 16 is timed.",
@@ -220,7 +220,7 @@ final class Metrics implements Pages {
                 "murmur_request_failures_total",
                 "Calls that failed, by name.",
                 "reason",
-                all.failures,
+                all.failures(),
                 Long::doubleValue);
     }
 
