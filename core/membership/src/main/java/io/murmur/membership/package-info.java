@@ -1,5 +1,5 @@
 /**
- * The ring, agreed without a leader, and changed while it is used. What a next ring may be is the kernel's ({@link
+ * The ring, agreed without a leader, and changed while it is used. What a next ring may be is decided in the model ({@link
  * io.murmur.model.ring.RingSteps}); here is how nodes come to agree on it, and what they do while it changes. All of it is on the control
  * loop's thread.
  *

@@ -723,7 +723,7 @@ final class Messages {
     static Arbitrary<Ring> rings() {
         Arbitrary<Integer> partitions = Arbitraries.of(1, 2, 8, 16);
         Arbitrary<Integer> replicas = Arbitraries.integers().between(1, 4);
-        return Combinators.combine(
+        Arbitrary<Ring> stable = Combinators.combine(
                         longs(),
                         partitions,
                         replicas,
@@ -733,17 +733,14 @@ final class Messages {
                     List<List<NodeId>> owners =
                             IntStream.range(0, parts).mapToObj(planned::owners).toList();
                     return new Ring(epoch, parts, wanted, members, owners);
-                })
-                .flatMap(ring -> changes().map(change -> inTransition(ring, change)))
-                .flatMap(ring -> caches().list()
-                        .uniqueElements(CacheSettings::name)
-                        .ofMaxSize(3)
-                        .map(caches -> ring.with(
+                });
+        Arbitrary<List<CacheSettings>> cacheLists =
+                caches().list().uniqueElements(CacheSettings::name).ofMaxSize(3);
+        return Combinators.combine(stable, changes(), cacheLists)
+                .as((ring, change, caches) -> inTransition(ring, change)
+                        .with(
                                 caches,
-                                caches.stream()
-                                        .limit(1)
-                                        .map(CacheSettings::name)
-                                        .toList())));
+                                caches.stream().limit(1).map(CacheSettings::name).toList()));
     }
 
     private static Arbitrary<CacheSettings> caches() {
