@@ -33,7 +33,7 @@ final class KnownRing {
         if (known == null || its == null) {
             return null;
         }
-        return known.isOfCluster(its, welcome.node()) && cluster.equals(welcome.cluster())
+        return known.isOfCluster(its) && cluster.equals(welcome.cluster())
                 ? null
                 : "'" + welcome.name() + "' is of cluster '" + welcome.cluster() + "' " + its
                         + ", and this client uses '" + cluster + "' " + known.cluster()
@@ -43,7 +43,7 @@ final class KnownRing {
     /** Goes by a ring from now on, unless it is older, or of another cluster; returns whether it does. */
     boolean adopt(Ring fresh, Link from, Links links) {
         Ring known = ring;
-        if (fresh.epoch() < epoch() || (known != null && !known.isOfClusterOf(fresh))) {
+        if (fresh.epoch() < epoch() || (known != null && !known.isOfCluster(fresh.cluster()))) {
             return false;
         }
         ring = fresh;

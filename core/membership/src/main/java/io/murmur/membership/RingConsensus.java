@@ -299,7 +299,7 @@ public final class RingConsensus {
 
     private void heard(Ring decided) {
         Ring known = ring;
-        if (known != null && !known.isOfClusterOf(decided)) {
+        if (known != null && !known.isOfCluster(decided.cluster())) {
             LOG.warn(
                     "{}: refused a ring of cluster {}; this node belongs to {}",
                     self.abbreviated(),

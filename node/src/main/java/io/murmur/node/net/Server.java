@@ -264,7 +264,7 @@ public final class Server implements PeerLinks.WayBack {
      */
     private @Nullable String strangeness(String name, @Nullable ClusterId id, @Nullable NodeId node) {
         Ring known = ring.get();
-        boolean isOther = known != null && id != null && node != null && !known.isOfCluster(id, node);
+        boolean isOther = known != null && id != null && node != null && !known.isOfCluster(id);
         if (name.equals(configuration.cluster()) && !isOther) {
             return null;
         }

@@ -222,7 +222,7 @@ final class GreetingProcess implements SimulatedProcess {
         switch (message) {
             case Handshake.Hello hello -> greeted(machine, hello);
             case Handshake.Welcome welcome -> {
-                if (isStranger(welcome.clusterId(), welcome.node())) {
+                if (isStranger(welcome.clusterId())) {
                     environment.network().send(machine, new Handshake.Rejected("a stranger", Cause.OTHER_CLUSTER));
                 } else {
                     welcomed(machine, welcome.node());
@@ -268,15 +268,15 @@ final class GreetingProcess implements SimulatedProcess {
         membership.welcomed();
     }
 
-    private boolean isStranger(@Nullable ClusterId cluster, NodeId node) {
+    private boolean isStranger(@Nullable ClusterId cluster) {
         Ring ring = membership.ring();
-        return !bug.takesAnyCluster() && ring != null && cluster != null && !ring.isOfCluster(cluster, node);
+        return !bug.takesAnyCluster() && ring != null && cluster != null && !ring.isOfCluster(cluster);
     }
 
     private void greeted(NodeId machine, Handshake.Hello hello) {
         NodeId node = Objects.requireNonNull(hello.node());
         IdentityClaim claim = Objects.requireNonNull(hello.claim());
-        if (isStranger(claim.cluster(), node)) {
+        if (isStranger(claim.cluster())) {
             environment.network().send(machine, new Handshake.Rejected("a stranger", Cause.OTHER_CLUSTER));
             return;
         }

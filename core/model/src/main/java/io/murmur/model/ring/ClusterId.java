@@ -12,7 +12,7 @@ import java.util.UUID;
  */
 public record ClusterId(long high, long low) {
 
-    /** That of a ring from a version before there were ids; its cluster gets one with the next change of the ring. */
+    /** The id of a newly constructed ring, until {@link Ring#in} assigns it to a cluster. */
     public static final ClusterId NONE = new ClusterId(0, 0);
 
     /**

@@ -160,7 +160,7 @@ public final class Ring {
             @Nullable Transition nextTransition) {
         Ring next = new Ring(
                 epoch + 1, partitions, replicas, nextMembers, nextOwners, nextVoters, nextSince, nextTransition);
-        return new Ring(next, cluster.equals(ClusterId.NONE) ? ClusterId.of(members) : cluster, caches, closed);
+        return new Ring(next, cluster, caches, closed);
     }
 
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
@@ -222,24 +222,9 @@ public final class Ring {
         return cluster;
     }
 
-    /**
-     * Whether a node that shows this id is of this ring's cluster. While either has none, it is when this ring knows the node.
-     *
-     * @param other {@link ClusterId#NONE} when its ring is from a version before there were ids
-     */
-    public boolean isOfCluster(ClusterId other, NodeId node) {
-        return haveIds(other) ? cluster.equals(other) : byId.containsKey(node);
-    }
-
-    /** Whether another ring is of the same cluster. While either has no id, it is when they have a participant in common. */
-    public boolean isOfClusterOf(Ring other) {
-        return haveIds(other.cluster)
-                ? cluster.equals(other.cluster)
-                : byId.keySet().stream().anyMatch(other.byId::containsKey);
-    }
-
-    private boolean haveIds(ClusterId other) {
-        return !cluster.equals(ClusterId.NONE) && !other.equals(ClusterId.NONE);
+    /** Returns whether this ring belongs to the cluster with the given id. */
+    public boolean isOfCluster(ClusterId other) {
+        return cluster.equals(other);
     }
 
     public long epoch() {
