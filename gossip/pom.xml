@@ -31,11 +31,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.murmur</groupId>
-      <artifactId>murmur-simulation</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Versions up to which each cache has been cleared, by slot: what the {@link ClearMark}s say that this replica holds. Cells up to there are hidden
  * from the moment on at which their mark is durable, and dropped by flushes and compactions.
  *
- * <p>In memory, made from the log and from what tables tell of their marks ({@link SsTableMetadata}). Safe from any thread; marks of one slot are
+ * <p>In memory, made from the log and from what tables tell of their marks ({@link SsTableCaches}). Safe from any thread; marks of one slot are
  * taken by one thread.
  */
 public final class Clears {
