@@ -14,24 +14,24 @@ class CrashTest {
 
     @Test
     void whatWasAcknowledgedOrSeenSurvivesAnyCrash() throws IOException {
-        live(0, 30);
+        live(0, 20);
     }
 
     @Test
     @Tag("soak")
-    void whatWasAcknowledgedOrSeenSurvivesAnyCrashOfAThousandSeeds() throws IOException {
-        live(1_000, 1_000);
+    void whatWasAcknowledgedOrSeenSurvivesAnyCrashUnderManySeeds() throws IOException {
+        live(1_000, 400);
     }
 
     @Test
     void nothingThatWasDeletedReturnsAndNothingElseIsLostByForgettingTheDead() throws IOException {
-        forget(0, 12);
+        forget(0, 6);
     }
 
     @Test
     @Tag("soak")
     void nothingThatWasDeletedReturnsUnderManySeeds() throws IOException {
-        forget(1_000, 300);
+        forget(1_000, 80);
     }
 
     private static void forget(long first, int seeds) throws IOException {

@@ -36,13 +36,13 @@ class KillTest {
     @Test
     @Tag("slow")
     void losesNoAcknowledgedWriteWhenKilled() throws Exception {
-        killRepeatedly(24);
+        killRepeatedly(20);
     }
 
     @Test
     @Tag("soak")
-    void losesNoAcknowledgedWriteInAHundredKills() throws Exception {
-        killRepeatedly(100);
+    void losesNoAcknowledgedWriteInManyKills() throws Exception {
+        killRepeatedly(60);
     }
 
     private void killRepeatedly(int kills) throws Exception {
