@@ -102,7 +102,8 @@ public final class ByteBudget {
      */
     synchronized void learn(long bytes, long tookNanos) {
         boolean isSlow = tookNanos > patience.toNanos() / SLOW_PART;
-        givenBytes = Math.clamp(givenBytes + (isSlow ? -bytes / 2 : bytes / 8), allBytes / MIN_PART, allBytes);
+        long adjusted = givenBytes + (isSlow ? -bytes / 2 : bytes / 8);
+        givenBytes = Math.min(allBytes, Math.max(adjusted, allBytes / MIN_PART));
     }
 
     /** Takes bytes as soon as it is this claim's turn, and says so on its loop. */
