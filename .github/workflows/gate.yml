@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run as parallel jobs. The nightly run adds the long repetitions.
+# Runs the stages of .ci/run as parallel jobs. The nightly run has the long repetitions.
 name: gate
 
 on:
@@ -31,12 +31,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, tests, demo, slow, browser, redis-clients, redis-suite, kafka, docker, soak, peers]
-        nightly:
-          - ${{ github.event_name == 'schedule' }}
-        exclude:
-          - { stage: soak, nightly: false }
-          - { stage: peers, nightly: false }
+        stage: >-
+          ${{ fromJSON(github.event_name == 'schedule'
+          && '["soak", "soak-redis", "soak-kafka", "soak-docker", "peers"]'
+          || '["lint", "tests", "demo", "slow", "browser", "redis-clients", "redis-suite", "kafka", "docker"]') }}
     steps:
       - name: Install Git
         run: |
@@ -49,7 +47,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: .ci/run ${{ matrix.nightly && '--all' || '' }} ${{ matrix.stage }}
+      - run: .ci/run ${{ matrix.stage }}
       - name: Keep the reports and logs of a failed stage
         if: failure()
         uses: actions/upload-artifact@v4
