@@ -291,7 +291,8 @@ public final class Node implements NodeView, AutoCloseable {
                 control.environment(new NettyLoop(controlLoop.next()), random()));
     }
 
-    private Routes routes() {
+    /** Returns all routes of the HTTP port. */
+    Routes routes() {
         return NodePages.of(this)
                 .add(new DashboardFiles())
                 .add(new DashboardPages(this, httpLoop(), DashboardPages.TICK));

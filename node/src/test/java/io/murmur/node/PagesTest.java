@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Key;
 import io.murmur.node.http.Route;
-import io.murmur.node.http.pages.NodePages;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -126,7 +125,7 @@ class PagesTest {
 
     @Test
     void everyPageRefusesWhatItDoesNotTakeAndSaysWhatItTakes() {
-        for (Route route : NodePages.of(a()).all()) {
+        for (Route route : a().routes().all()) {
             HttpRequest.BodyPublisher body =
                     route.method().equals(HttpMethod.GET) ? BodyPublishers.noBody() : BodyPublishers.ofString("{}");
             HttpResponse<String> answer = send(request(example(route) + "?nonsense=1")
@@ -143,7 +142,7 @@ class PagesTest {
     @Test
     void everyChangeNeedsTheToken() {
         int changes = 0;
-        for (Route route : NodePages.of(a()).all()) {
+        for (Route route : a().routes().all()) {
             if (!route.method().equals(HttpMethod.GET)) {
                 HttpResponse<String> answer = send(request(example(route))
                         .method(route.method().name(), BodyPublishers.ofString("{}"))
@@ -174,7 +173,7 @@ class PagesTest {
                     .forEach(heading -> described.put(heading, section));
         }
 
-        List<Route> routes = NodePages.of(a()).all().stream()
+        List<Route> routes = a().routes().all().stream()
                 .filter(route -> !route.path().startsWith("/static/"))
                 .toList();
         assertThat(described.keySet())
