@@ -76,12 +76,13 @@ class ClusterTest {
         }
     }
 
+    /** Has a cluster of its own: an atomic operation that is retried within 50 ms of a clear has an unknown outcome. */
     @Test
     void whatManyClientsCountAddsUpAndOneOfThemIsFirst() throws Exception {
         int clients = 6;
         int times = 20;
-        TestCluster cluster = CLUSTER.get();
-        try (MurmurClient first = cluster.client();
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
+                MurmurClient first = cluster.client();
                 MurmurClient second = cluster.client()) {
             List<CompletableFuture<Boolean>> counted = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
