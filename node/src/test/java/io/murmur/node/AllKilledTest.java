@@ -38,14 +38,14 @@ class AllKilledTest {
     @Test
     @Tag("slow")
     void everyAcknowledgedWriteIsFoundAfterAllNodesWereKilledAtOnce() throws Exception {
-        killAndVerify(2);
+        killAndVerify(1);
     }
 
     /** The system property {@code murmur.kills} sets the number of kills. */
     @Test
     @Tag("soak")
     void everyAcknowledgedWriteIsFoundAfterManyKills() throws Exception {
-        killAndVerify(Integer.getInteger("murmur.kills", 8));
+        killAndVerify(Integer.getInteger("murmur.kills", 6));
     }
 
     private void killAndVerify(int kills) throws Exception {

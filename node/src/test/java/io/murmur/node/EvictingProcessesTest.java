@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes that are killed while they evict and while a cache is cleared, and one that is away through both. */
-@Tag("slow")
+@Tag("soak")
 class EvictingProcessesTest {
 
     private static final int KEYS = 600;

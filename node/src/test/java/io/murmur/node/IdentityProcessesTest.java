@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that are not what a cluster takes them for: a copy of a node's folder, and another cluster's node at a dead node's address. */
-@Tag("slow")
+@Tag("soak")
 @Timeout(180)
 class IdentityProcessesTest {
 
