@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Reads meet writes while the ring changes under them, whatever the order of things. */
 class AnyRingTest {
 
-    private static final int TRIES = 1_500;
-    private static final String SEED = "20260101";
+    private static final int TRIES = 240;
+    static final String SEED = "20260101";
 
     /** Invariants 2, 3, 6 and 7: messages are lost, doubled and reordered, nodes are cut off, removed and replaced, and come back. */
     @Property(tries = TRIES, seed = SEED)

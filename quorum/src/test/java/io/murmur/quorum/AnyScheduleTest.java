@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 class AnyScheduleTest {
 
-    private static final int TRIES = 3_000;
-    private static final String SEED = "20260101";
+    private static final int TRIES = 600;
+    static final String SEED = "20260101";
 
     private static final int[][] LAYOUTS = {{1}, {2}, {3}, {3, 3}, {2, 1}, {3, 2, 1}};
 

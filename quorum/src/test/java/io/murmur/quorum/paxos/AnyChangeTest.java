@@ -9,8 +9,15 @@ import org.junit.jupiter.api.Test;
 /** Atomic operations by any schedule of messages, syncs and crashes. */
 class AnyChangeTest {
 
-    private static final int SEEDS = 150;
+    /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
+    private static final long SEED_THAT_LOSES_A_PROMISE = 7;
+
     private static final int STEPS = 800;
+
+    /** Returns how many random schedules to run. The soak test runs more. */
+    int seeds() {
+        return 30;
+    }
 
     private static Register run(long seed, double trouble, double plainShare, boolean withCrashes) {
         Register register = new Register(seed, trouble, plainShare);
@@ -28,7 +35,7 @@ class AnyChangeTest {
         long combined = 0;
         long conflicts = 0;
         long oneTrips = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             Register register = run(seed, 0, 0, false);
             assertThat(register.calls).as("seed %d", seed).allMatch(Register.Call::isDone);
             combined += register.sum(QuorumStatistics::changesCombined);
@@ -42,14 +49,14 @@ class AnyChangeTest {
 
     @Test
     void lostAndDoubledMessagesNeitherLoseNorDoubleAny() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             run(seed, 0.2, 0, false);
         }
     }
 
     @Test
     void neitherDoCrashes() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             run(seed, 0.1, 0, true);
         }
     }
@@ -58,7 +65,7 @@ class AnyChangeTest {
     void plainWritesAndTheyAreInOneOrder() {
         long restamps = 0;
         long unknown = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             Register register = run(seed, 0.1, 0.3, seed % 2 == 0);
             restamps += register.sum(QuorumStatistics::restamps);
             unknown += register.sum(QuorumStatistics::changesUnknown);
@@ -72,7 +79,7 @@ class AnyChangeTest {
     void readsAtAMajorityAreInThatOrderToo() {
         long shared = 0;
         long repairs = 0;
-        for (int seed = 0; seed < 2 * SEEDS; seed++) {
+        for (int seed = 0; seed < 2 * seeds(); seed++) {
             Register register = new Register(seed, seed % 3 * 0.1, seed % 4 * 0.2);
             register.isCrowded = true;
             try {
@@ -90,13 +97,12 @@ class AnyChangeTest {
 
     @Test
     void aPromiseThatIsNotDurableIsNoticed() {
+        Register register = new Register(SEED_THAT_LOSES_A_PROMISE, 0.1, 0);
+        register.forgetsPromises = true;
+
         assertThatThrownBy(() -> {
-                    for (int seed = 0; seed < SEEDS; seed++) {
-                        Register register = new Register(seed, 0.1, 0);
-                        register.forgetsPromises = true;
-                        register.run(STEPS, true);
-                        register.check();
-                    }
+                    register.run(STEPS, true);
+                    register.check();
                 })
                 .isInstanceOf(AssertionError.class);
     }

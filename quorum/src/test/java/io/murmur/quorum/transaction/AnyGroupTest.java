@@ -25,8 +25,12 @@ import org.junit.jupiter.api.Test;
 /** Changes of several keys by any schedule of messages, syncs and crashes. */
 class AnyGroupTest {
 
-    private static final int SEEDS = 200;
     private static final int STEPS = 1500;
+
+    /** Returns how many random schedules to run. The soak test runs more. */
+    int seeds() {
+        return 40;
+    }
 
     private static int run(long seed, double trouble, boolean withCrashes) {
         Ledgers ledgers = new Ledgers(seed, trouble);
@@ -38,9 +42,9 @@ class AnyGroupTest {
         }
     }
 
-    private static int run(double trouble, boolean withCrashes) {
+    private int run(double trouble, boolean withCrashes) {
         int done = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             done += run(seed, trouble, withCrashes);
         }
         return done;
@@ -48,17 +52,17 @@ class AnyGroupTest {
 
     @Test
     void eachTakesEffectOnAllOfItsKeysOrOnNone() {
-        assertThat(run(0, false)).isGreaterThan(10 * SEEDS);
+        assertThat(run(0, false)).isGreaterThan(10 * seeds());
     }
 
     @Test
     void lostAndDoubledMessagesDoNotPartThem() {
-        assertThat(run(0.2, false)).isGreaterThan(5 * SEEDS);
+        assertThat(run(0.2, false)).isGreaterThan(5 * seeds());
     }
 
     @Test
     void neitherDoCrashes() {
-        assertThat(run(0.1, true)).isGreaterThan(5 * SEEDS);
+        assertThat(run(0.1, true)).isGreaterThan(5 * seeds());
     }
 
     /** Something that is begun once; then only the schedule differs. */
@@ -130,7 +134,7 @@ class AnyGroupTest {
     @Test
     void aPlainWriteThatWasAnsweredBeforeTheyTakeEffectIsSeen() {
         int afterwards = 0;
-        for (int seed = 0; seed < 10 * SEEDS; seed++) {
+        for (int seed = 0; seed < 10 * seeds(); seed++) {
             Passing passing = new Passing(seed);
             passing.run(400, false);
             assertThat(passing.foundByChange).as("seed %d", seed).isNotNull();

@@ -20,14 +20,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Backups whose snapshots are made one after another, while two keys are changed together and messages are lost and reordered. */
 class DecisionPauseTest {
 
-    private static final int SEEDS = 200;
+    /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
+    private static final int SEED_THAT_TEARS_A_BACKUP = 23;
     private static final int STEPS = 4000;
     private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
 
@@ -114,6 +114,11 @@ class DecisionPauseTest {
         }
     }
 
+    /** Returns how many random schedules to run. The soak test runs more. */
+    int seeds() {
+        return 40;
+    }
+
     private static int length(Cell.@Nullable Live cell) {
         return cell == null ? 0 : cell.value().length;
     }
@@ -121,18 +126,17 @@ class DecisionPauseTest {
     @Test
     void aBackupHasEachChangeWhollyOrNotAtAll() {
         int withChanges = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds(); seed++) {
             Backups backups = new Backups(seed, true);
             assertThat(backups.torn).as("seed %d", seed).isZero();
             withChanges += backups.withChanges;
         }
-        assertThat(withChanges).isGreaterThan(2 * SEEDS);
+        assertThat(withChanges).isGreaterThan(2 * seeds());
     }
 
     @Test
     void withoutThePauseSomeBackupHasAPartOfAChange() {
-        assertThat(IntStream.range(0, SEEDS).anyMatch(seed -> new Backups(seed, false).torn > 0))
-                .isTrue();
+        assertThat(new Backups(SEED_THAT_TEARS_A_BACKUP, false).torn).isPositive();
     }
 
     /** Nodes without faults, on which one change is begun while all of them pause. */
