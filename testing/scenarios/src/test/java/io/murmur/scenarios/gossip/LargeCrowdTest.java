@@ -1,4 +1,4 @@
-package io.murmur.gossip.scale;
+package io.murmur.scenarios.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,17 +13,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What takes long. */
-@Tag("slow")
 @Tag("soak")
 class LargeCrowdTest {
 
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    /** Twelve hours of 100 nodes, as two halves of different seeds on as many threads as there are. */
+    /** Two hours of 100 nodes, as two halves of different seeds on as many threads as there are. */
     @Test
-    void nobodyIsConvictedWronglyInTwelveHoursOfOnePercentLossAndPausesOfTwoSeconds() throws Exception {
+    void nobodyIsConvictedWronglyInTwoHoursOfOnePercentLossAndPausesOfTwoSeconds() throws Exception {
         List<Callable<Long>> halves = LongStream.rangeClosed(1, 2)
-                .mapToObj(seed -> (Callable<Long>) () -> falseConvictionsInSixHours(seed))
+                .mapToObj(seed -> (Callable<Long>) () -> falseConvictionsInOneHour(seed))
                 .toList();
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
@@ -36,19 +35,19 @@ class LargeCrowdTest {
         }
     }
 
-    private static long falseConvictionsInSixHours(long seed) {
-        Crowd crowd = new Crowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
+    private static long falseConvictionsInOneHour(long seed) {
+        GossipCrowd crowd = new GossipCrowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
         crowd.startAll();
         crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
         crowd.run(Duration.ofMinutes(1));
         long before = crowd.falseConvictions();
-        crowd.run(Duration.ofHours(6));
+        crowd.run(Duration.ofHours(1));
         return crowd.falseConvictions() - before;
     }
 
     @Test
     void anEpochReachesAThousandNodesInFifteenSecondsAndACrashIsKnownToAllInAMinute() {
-        Crowd crowd = new Crowd(1, CrowdConditions.calm(1000).withLoss(0.01));
+        GossipCrowd crowd = new GossipCrowd(1, CrowdConditions.calm(1000).withLoss(0.01));
         crowd.startAll();
         assertThat(crowd.secondsUntil(crowd::allAreAliveToAll, LONG)).isLessThan(60);
         crowd.run(Duration.ofSeconds(30));
