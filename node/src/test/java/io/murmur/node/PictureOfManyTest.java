@@ -102,6 +102,7 @@ class PictureOfManyTest {
     }
 
     @Test
+    @Tag("soak")
     void aHundredNodesInSixZonesAreDrawnInLittleMoreElementsThanNodes() throws Exception {
         MadeUpCluster cluster = new MadeUpCluster(16_384);
         for (int node = 0; node < 100; node++) {

@@ -208,13 +208,14 @@ class StartTest {
         try (TestCluster after = TestCluster.started(folder, "a", "b")) {
             assertThat(after.port("a")).isNotEqualTo(before.port("a"));
             assertThat(after.node("a").self()).isEqualTo(identity);
-            try (MurmurClient client = after.client()) {
-                Await.until(
-                        "the ring has the new addresses",
-                        () -> client.nodes()
-                                .equals(Map.of(
-                                        "a", "127.0.0.1:" + after.port("a"), "b", "127.0.0.1:" + after.port("b"))));
-            }
+            Map<String, String> addresses =
+                    Map.of("a", "127.0.0.1:" + after.port("a"), "b", "127.0.0.1:" + after.port("b"));
+            // An idle client keeps the ring that it got first, so each check uses a new one.
+            Await.until("the ring has the new addresses", () -> {
+                try (MurmurClient client = after.client()) {
+                    return client.nodes().equals(addresses);
+                }
+            });
         }
     }
 
