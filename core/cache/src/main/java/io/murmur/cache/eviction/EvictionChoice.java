@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
  * Choice of the values that go from a cache which is past its budget, made on a sample of it. Pure.
  *
  * <p>The queues of S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson, SOSP 2023, section 4.1) are kept nowhere: the order of versions is the order of all three. The small queue is the
- * values that nobody has wanted since they came. They go one by one, and leave their {@linkplain Cell#ghostExpiry ghosts}. The main queue is all other values. Its oldest part goes
+ * values that nobody has wanted since they came. They go one by one, and leave their {@linkplain io.murmur.model.Cell#ghostExpiry ghosts}. The main queue is all other values. Its oldest part goes
  * by age, together with the ghosts that are as old.
  *
  * @param singles values that go one by one
