@@ -735,27 +735,37 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <!-- Compiles and tests with an installed JDK of 21 or newer, whatever JDK Maven itself runs on. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <id>a JDK of 21 or newer (install one, or point JAVA_HOME at it)</id>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[21,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- When Maven runs on an older JDK, finds an installed JDK of 21 or newer to compile and test with. -->
+      <id>find-jdk</id>
+      <activation>
+        <jdk>(,21)</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <id>a JDK of 21 or newer (install one, or point JAVA_HOME at it)</id>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[21,)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- What a public repository asks for: mvn -Prelease deploy -DaltDeploymentRepository=... -->
       <id>release</id>
