@@ -330,7 +330,8 @@ public final class Cache<K, V> {
             change(
                             "putIfAbsent",
                             key,
-                            () -> new AtomicOperation.CompareAndSet(marker, codec.value(value), options.timeToLiveMillis()),
+                            () -> new AtomicOperation.CompareAndSet(
+                                    marker, codec.value(value), options.timeToLiveMillis()),
                             options,
                             codec::change)
                     .whenComplete((change, failure) -> {

@@ -191,7 +191,8 @@ public final class ChangeFeed<K, V>
         if (change instanceof EntryChange.Put<K, V> put) {
             return holds(cache.codec().key(put.key()));
         }
-        return !(change instanceof EntryChange.Removed<K, V> removed) || holds(cache.codec().key(removed.key()));
+        return !(change instanceof EntryChange.Removed<K, V> removed)
+                || holds(cache.codec().key(removed.key()));
     }
 
     private void saveIfDue(boolean balances) {

@@ -563,7 +563,8 @@ public final class LoadingCache<K, V> {
         final LongAdder deletions = new LongAdder();
 
         LoadingStatistics statistics() {
-            return new LoadingStatistics(hits.sum(), misses.sum(), loaded.sum(), failed.sum(), puts.sum(), deletions.sum());
+            return new LoadingStatistics(
+                    hits.sum(), misses.sum(), loaded.sum(), failed.sum(), puts.sum(), deletions.sum());
         }
     }
 }

@@ -153,9 +153,10 @@ public final class MurmurClient implements AutoCloseable {
                 true,
                 clock.monotonicNanos() + MANAGE_TIMEOUT.toNanos());
         router.submit(call);
-        return call.reply().thenApply(reply -> CacheCodec.changed(
-                        CacheCodec.succeeded(CacheCodec.one(reply).result(), null, call))
-                .applied());
+        return call.reply()
+                .thenApply(reply -> CacheCodec.changed(
+                                CacheCodec.succeeded(CacheCodec.one(reply).result(), null, call))
+                        .applied());
     }
 
     /** For tests that control time. */
@@ -387,8 +388,14 @@ public final class MurmurClient implements AutoCloseable {
             SslContext context = tls;
             TlsDialling dialling =
                     context == null ? null : (channel, host, port) -> context.newHandler(channel.alloc(), host, port);
-            Opening opening =
-                    new Opening(() -> hello, welcome -> null, bootstrap, dialling, clock, MessageCodec::forClient, WireWriter.sharing());
+            Opening opening = new Opening(
+                    () -> hello,
+                    welcome -> null,
+                    bootstrap,
+                    dialling,
+                    clock,
+                    MessageCodec::forClient,
+                    WireWriter.sharing());
             Router router = new Router(group.next(), opening, zone, maxInFlight, leastPatience, seeds, observer);
             MurmurClient client = new MurmurClient(group, router, clock, callTimeout);
             router.start();

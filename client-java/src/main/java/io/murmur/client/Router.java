@@ -229,8 +229,9 @@ final class Router implements Link.Listener {
     /** How long an attempt may take before another node is asked as well: each time twice as long as before. */
     private long patience(PendingCall call, long leftNanos) {
         long share = leftNanos / ATTEMPT_SHARE;
-        long usual =
-                call.prefersFirstOwner() ? share : Math.min(share, pace.lateAfterNanos() << Math.min(call.attempts(), 8));
+        long usual = call.prefersFirstOwner()
+                ? share
+                : Math.min(share, pace.lateAfterNanos() << Math.min(call.attempts(), 8));
         return Math.min(leftNanos, Math.max(usual, leastPatienceNanos << Math.min(call.attempts(), 8)));
     }
 
@@ -341,8 +342,7 @@ final class Router implements Link.Listener {
      * @param isFree whether that cannot add to an overload
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
-        boolean may =
-                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.spend());
+        boolean may = !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.spend());
         if (may) {
             retries.incrementAndGet();
         }
@@ -411,7 +411,8 @@ final class Router implements Link.Listener {
 
     /** Whether a node has said nothing for so long that it has stopped rather than being slow, however long answers usually take. */
     private boolean isUnheard(Link link, PendingCall call, long now) {
-        return call.nanosSinceSent(now) >= Math.max(SILENCE_NANOS, leastPatienceNanos) << Math.min(call.attempts() - 1, 8)
+        return call.nanosSinceSent(now)
+                        >= Math.max(SILENCE_NANOS, leastPatienceNanos) << Math.min(call.attempts() - 1, 8)
                 && call.expectsQuickReply()
                 && link.isSilentSince(call);
     }

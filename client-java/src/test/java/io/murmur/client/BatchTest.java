@@ -152,7 +152,8 @@ class BatchTest {
     void aRequestThatFailsAsAWholeFailsEachOfItsKeys() {
         cluster.nodes().forEach(node -> node.when(ClientRequest.PutAll.class, FakeNode.reset()));
 
-        Batch<String, Receipt> put = cache().putAll(entries(3), CallOptions.DEFAULT.withTimeout(Duration.ofMillis(500)));
+        Batch<String, Receipt> put =
+                cache().putAll(entries(3), CallOptions.DEFAULT.withTimeout(Duration.ofMillis(500)));
 
         assertThat(put.done()).isEmpty();
         assertThat(put.failed()).containsOnlyKeys("key0", "key1", "key2");

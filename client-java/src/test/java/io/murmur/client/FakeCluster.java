@@ -58,8 +58,10 @@ final class FakeCluster implements AutoCloseable {
 
     /** A client that knows all nodes as seeds and is connected to all. It takes no node for late, however busy the machine is. */
     MurmurClient client(UnaryOperator<MurmurClient.Builder> with) {
-        MurmurClient.Builder builder =
-                MurmurClient.builder().callTimeout(Duration.ofSeconds(10)).startTimeout(PATIENCE).leastPatience(PATIENCE);
+        MurmurClient.Builder builder = MurmurClient.builder()
+                .callTimeout(Duration.ofSeconds(10))
+                .startTimeout(PATIENCE)
+                .leastPatience(PATIENCE);
         nodes.forEach(node -> builder.seed(node.address()));
         MurmurClient client = with.apply(builder).build();
         clients.add(client);

@@ -310,8 +310,7 @@ class OutcomesTest {
     @MethodSource("failures")
     void aFailureThatAllNodesGiveHasItsNameItsMessageAndItsEffect(
             Failure failure, Class<? extends MurmurException> named) {
-        cluster.nodes()
-                .forEach(node -> node.when(ClientRequest.Put.class, node.failure(failure)));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, node.failure(failure)));
 
         MurmurException seen = failureOf(() -> cache.put("k", "v", BRIEFLY));
 
@@ -323,8 +322,7 @@ class OutcomesTest {
     void aNodesTimeoutSaysHowManyOwnersAnswered() {
         cluster.nodes()
                 .forEach(node -> node.when(
-                        ClientRequest.Put.class,
-                        node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))));
+                        ClientRequest.Put.class, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN))));
 
         assertThat(failureOf(() -> cache.put("k", "v", BRIEFLY)))
                 .isInstanceOfSatisfying(MurmurException.Timeout.class, timeout -> {
@@ -449,9 +447,7 @@ class OutcomesTest {
     @Test
     void aRefusalWhoseBackoffEndsAfterTheDeadlineIsToldAtOnce() {
         cluster.nodes()
-                .forEach(node -> node.when(
-                        ClientRequest.Get.class,
-                        node.failure(new Failure.Overloaded("the shard"))));
+                .forEach(node -> node.when(ClientRequest.Get.class, node.failure(new Failure.Overloaded("the shard"))));
 
         MurmurException failure = failureOf(() -> cache.get("k", BRIEFLY));
 

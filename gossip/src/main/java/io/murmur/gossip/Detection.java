@@ -407,8 +407,7 @@ final class Detection {
     private void settle(Endpoint endpoint) {
         Belief belief = endpoint.belief();
         // A suspect that counts as alive goes on to, until it is convicted.
-        boolean isHeardOf =
-                belief.verdict == Verdict.ALIVE || (belief.verdict == Verdict.SUSPECT && belief.alive);
+        boolean isHeardOf = belief.verdict == Verdict.ALIVE || (belief.verdict == Verdict.SUSPECT && belief.alive);
         boolean isSound = isHeardOf && belief.reached && endpoint.serves();
         if (isSound == belief.alive) {
             return;

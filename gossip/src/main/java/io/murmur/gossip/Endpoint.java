@@ -79,7 +79,11 @@ final class Endpoint {
     void updateAttributes(EndpointState said) {
         attributes = said.attributes();
         digest = new EndpointDigest(
-                digest.node(), digest.generation(), digest.heartbeat(), said.digest().version(), digest.ringEpoch());
+                digest.node(),
+                digest.generation(),
+                digest.heartbeat(),
+                said.digest().version(),
+                digest.ringEpoch());
     }
 
     /** Takes the state of a newer generation. */

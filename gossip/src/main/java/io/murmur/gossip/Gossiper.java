@@ -162,7 +162,10 @@ public final class Gossiper implements Liveness {
         views.add(new EndpointView(hearsay.own(), LivenessState.ALIVE, 0, now));
         for (Endpoint endpoint : hearsay.acquaintances()) {
             views.add(new EndpointView(
-                    endpoint.state(), endpoint.standing(), detection.phi(endpoint), endpoint.belief().millisSinceChange(now)));
+                    endpoint.state(),
+                    endpoint.standing(),
+                    detection.phi(endpoint),
+                    endpoint.belief().millisSinceChange(now)));
         }
         views.sort(Comparator.comparing(view -> view.state().digest().node()));
         return List.copyOf(views);

@@ -208,7 +208,11 @@ final class HintLog {
     }
 
     private void leftOut(Hint hint) {
-        context.owed().add(context.environment().ring().current().partitionOf(hint.key().slot()));
+        context.owed()
+                .add(context.environment()
+                        .ring()
+                        .current()
+                        .partitionOf(hint.key().slot()));
     }
 
     private void diskIsFull(boolean isFull, String why) {
@@ -276,7 +280,8 @@ final class HintLog {
             int from = 0;
             while (from < hints.size()) {
                 int to = from + 1;
-                while (to < hints.size() && hints.get(to).segment() == hints.get(from).segment()) {
+                while (to < hints.size()
+                        && hints.get(to).segment() == hints.get(from).segment()) {
                     to++;
                 }
                 read(disk, hints.subList(from, to), cells);

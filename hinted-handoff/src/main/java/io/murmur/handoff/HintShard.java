@@ -212,6 +212,10 @@ public final class HintShard implements Hints {
             heldBytes += hints.log().queue().bytes();
         }
         return context.counters()
-                .snapshot(held, heldBytes, context.usage().diskBytes(), context.owed().partitions().size());
+                .snapshot(
+                        held,
+                        heldBytes,
+                        context.usage().diskBytes(),
+                        context.owed().partitions().size());
     }
 }

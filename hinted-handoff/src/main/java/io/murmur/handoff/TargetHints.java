@@ -167,7 +167,12 @@ final class TargetHints {
                 return;
             }
             queue.forget(first);
-            context.lost(context.environment().ring().current().partitionOf(first.key().slot()), DropReason.EXPIRED);
+            context.lost(
+                    context.environment()
+                            .ring()
+                            .current()
+                            .partitionOf(first.key().slot()),
+                    DropReason.EXPIRED);
         }
         // There may be more; what else the shard has to do comes first.
         dropping = context.environment().timers().after(Duration.ZERO, this::dropTheOld);

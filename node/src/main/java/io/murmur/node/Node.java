@@ -201,7 +201,9 @@ public final class Node implements NodeView, AutoCloseable {
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
             server.listen(acceptor, loops, new ClientRequests(engine, cacheAdmin, this::hear, this::answered));
             RespSettings respSettings = configuration.resp();
-            this.resp = respSettings == null ? null : new RespPort(respSettings, redisBackend(), security, requestBytes, server::channels);
+            this.resp = respSettings == null
+                    ? null
+                    : new RespPort(respSettings, redisBackend(), security, requestBytes, server::channels);
             if (resp != null && respSettings != null) {
                 listenForRedisClients(resp, respSettings.port());
             }
@@ -241,7 +243,8 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void listenForRedisClients(RespPort redis, int port) throws IOException {
-        shards().forEach(shard -> shard.loop().execute(() -> shard.cache().expiries().tell(redis::expired)));
+        shards().forEach(shard ->
+                shard.loop().execute(() -> shard.cache().expiries().tell(redis::expired)));
         redis.listen(
                 acceptor,
                 loops,

@@ -157,8 +157,8 @@ class HttpTest {
         Node node = cluster.node("a");
 
         HttpResponse<String> missing = get(node, "/nothing");
-        HttpResponse<String> posted = send(
-                request(node, "/ring").POST(BodyPublishers.ofString("x")).build());
+        HttpResponse<String> posted =
+                send(request(node, "/ring").POST(BodyPublishers.ofString("x")).build());
         HttpResponse<String> large = send(request(node, "/ring")
                 .POST(BodyPublishers.ofByteArray(new byte[1 << 19]))
                 .build());

@@ -37,8 +37,8 @@ class MadeCachesTest {
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(
-            Map.of("caches", "few:replicas=1", "resp.cache-by-prefix", "true"), "a", "b", "c");
+    static final SharedCluster CLUSTER =
+            new SharedCluster(Map.of("caches", "few:replicas=1", "resp.cache-by-prefix", "true"), "a", "b", "c");
 
     private TestCluster cluster;
 

@@ -113,7 +113,14 @@ class NodeNetworkContractTest extends NetworkContract {
             links = new PeerLinks(
                     id,
                     loop,
-                    new Opening(() -> hello, server::objection, bootstrap, null, clock, PeerMessageCodec::new, new WireWriter()),
+                    new Opening(
+                            () -> hello,
+                            server::objection,
+                            bootstrap,
+                            null,
+                            clock,
+                            PeerMessageCodec::new,
+                            new WireWriter()),
                     new LongAdder(),
                     node -> false,
                     new PeerLinks.Listener() {

@@ -161,13 +161,15 @@ class RequestPagesTest {
             // the node, and the request is repeated.
             try (MurmurClient client = cluster.client()) {
                 CallOptions brief = TRACED.withTimeout(Duration.ofMillis(600));
-                Await.until("the exception has a trace with the timeout", () -> catchThrowableOfType(
-                                MurmurException.class,
-                                () -> TestCluster.strings(client).put("key", "value", brief))
-                        .trace()
-                        .stream()
-                        .flatMap(trace -> trace.steps().stream())
-                        .anyMatch(step -> step.answer().equals("timeout")));
+                Await.until(
+                        "the exception has a trace with the timeout",
+                        () -> catchThrowableOfType(
+                                        MurmurException.class,
+                                        () -> TestCluster.strings(client).put("key", "value", brief))
+                                .trace()
+                                .stream()
+                                .flatMap(trace -> trace.steps().stream())
+                                .anyMatch(step -> step.answer().equals("timeout")));
             }
             Pattern traced = Pattern.compile("put at ALL .*: timeout after(?s:.*)b +write .* timeout");
             Await.until("the command prints a trace with the timeout", () -> {

@@ -297,8 +297,7 @@ class SelfHealingTest {
         assertThat(page.path("ownedHere").asBoolean()).isTrue();
         assertThat(page.path("damagedSlots").asInt(-1)).isZero();
         assertThat(page.path("purgeBoundary").asText()).contains("T");
-        assertThat(error(a, 404, "/partitions/16"))
-                .isEqualTo("there is no partition '16'; they are numbered 0 to 15");
+        assertThat(error(a, 404, "/partitions/16")).isEqualTo("there is no partition '16'; they are numbered 0 to 15");
         assertThat(error(a, 404, "/partitions/all")).contains("there is no partition 'all'");
         assertThat(error(a, 404, "/partitions/")).contains("there is no partition ''");
     }

@@ -163,12 +163,15 @@ public final class TestCluster implements AutoCloseable {
         }
         try (MurmurClient client = client()) {
             Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
-            Await.until("a write at every running owner", () -> IntStream.range(0, 64)
-                    .mapToObj(key -> reachesAll(cache, "connected-" + key))
-                    .toList()
-                    .stream()
-                    .map(CompletableFuture::join)
-                    .reduce(true, Boolean::logicalAnd));
+            Await.until(
+                    "a write at every running owner",
+                    () ->
+                            IntStream.range(0, 64)
+                                    .mapToObj(key -> reachesAll(cache, "connected-" + key))
+                                    .toList()
+                                    .stream()
+                                    .map(CompletableFuture::join)
+                                    .reduce(true, Boolean::logicalAnd));
         }
     }
 

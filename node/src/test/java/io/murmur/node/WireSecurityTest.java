@@ -122,7 +122,10 @@ class WireSecurityTest {
         Await.until("a refusal with: " + reason, () -> {
             MurmurException failure = catchThrowableOfType(
                     MurmurException.class,
-                    () -> client.get().startTimeout(Duration.ofMillis(500)).build().close());
+                    () -> client.get()
+                            .startTimeout(Duration.ofMillis(500))
+                            .build()
+                            .close());
             assertThat(failure).isNotNull();
             return String.valueOf(failure.getMessage()).contains(reason);
         });
@@ -211,9 +214,11 @@ class WireSecurityTest {
 
     @Test
     void aPlainTextClientIsToldThatThisPortSpeaksTls() {
-        awaitRefusal("this port speaks TLS and nothing else", () -> MurmurClient.builder()
-                .seed("127.0.0.1:" + cluster.port("a"))
-                .credentials("alice", "alicealice"));
+        awaitRefusal(
+                "this port speaks TLS and nothing else",
+                () -> MurmurClient.builder()
+                        .seed("127.0.0.1:" + cluster.port("a"))
+                        .credentials("alice", "alicealice"));
         log.await("refused 127.0.0.1", "this port speaks TLS and nothing else");
     }
 

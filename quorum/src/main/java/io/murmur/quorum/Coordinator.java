@@ -64,8 +64,7 @@ final class Coordinator {
             case ClientRequest.GetChanges changes -> throw new IllegalStateException("no shard's: " + changes);
             case ClientRequest.GetRing ignored -> {
                 Ring ring = context.environment().ring().current();
-                reply.accept(new ClientReply.RingReply(
-                        id, ring.epoch(), ring, context.wallMillis()));
+                reply.accept(new ClientReply.RingReply(id, ring.epoch(), ring, context.wallMillis()));
             }
         }
     }
@@ -102,7 +101,8 @@ final class Coordinator {
         return (result, track) -> {
             context.slowCalls().addIfSlow(track);
             Trace trace = traced && track != null ? track.trace() : null;
-            reply.accept(new ClientReply.One(id, context.environment().ring().current().epoch(), result, trace));
+            reply.accept(new ClientReply.One(
+                    id, context.environment().ring().current().epoch(), result, trace));
         };
     }
 
@@ -110,7 +110,8 @@ final class Coordinator {
         return new MultiKeyReply(size, context.settings().maxReplyBytes(), (results, slowest) -> {
             // Only the slowest key is recorded, or one large request would fill the list of slow calls.
             context.slowCalls().addIfSlow(slowest);
-            reply.accept(new ClientReply.Many(id, context.environment().ring().current().epoch(), results));
+            reply.accept(new ClientReply.Many(
+                    id, context.environment().ring().current().epoch(), results));
         });
     }
 }

@@ -241,7 +241,9 @@ public final class QuorumShard {
 
     /** The last calls, at most 100, that took {@link QuorumSettings#slowThreshold} or longer; the latest first. */
     public List<Trace> slow() {
-        return context.slowCalls().latestFirst().stream().map(TraceRecorder::trace).toList();
+        return context.slowCalls().latestFirst().stream()
+                .map(TraceRecorder::trace)
+                .toList();
     }
 
     /** A snapshot of the counts, to be taken on the shard's thread. */
@@ -284,9 +286,10 @@ public final class QuorumShard {
         // A ballot that was prepared with the previous change is as old as the value.
         atomics.dropPreparedBallot(key);
         backgroundChanges++;
-        atomics.change(key, context.now(), context.now() + settings.writeTimeout().toNanos(), change, null, outcome -> {
-            backgroundChanges--;
-            then.accept(outcome);
-        });
+        atomics.change(
+                key, context.now(), context.now() + settings.writeTimeout().toNanos(), change, null, outcome -> {
+                    backgroundChanges--;
+                    then.accept(outcome);
+                });
     }
 }

@@ -1,8 +1,8 @@
 package io.murmur.quorum;
 
-import net.jqwik.api.Tag;
-import net.jqwik.api.Property;
 import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Checks the properties of {@link AnyScheduleTest} with more tries. */
 @Tag("soak")

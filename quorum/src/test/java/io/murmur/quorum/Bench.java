@@ -497,7 +497,8 @@ public class Bench {
                 settings.shards());
     }
 
-    public static QuorumSettings withBounds(QuorumSettings settings, Limits limits, int maxPending, long maxReplyBytes) {
+    public static QuorumSettings withBounds(
+            QuorumSettings settings, Limits limits, int maxPending, long maxReplyBytes) {
         return new QuorumSettings(
                 settings.caches(),
                 limits,

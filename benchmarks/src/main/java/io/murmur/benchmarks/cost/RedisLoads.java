@@ -83,7 +83,8 @@ final class RedisLoads {
     }
 
     /** Has the benchmark make so many calls of one of its commands, so many in a pipeline. */
-    private Turn calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
+    private Turn calls(long count, Server server, String command, int pipelined)
+            throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of("redis-benchmark", "--csv", "-t", command));
         Map.of("-p", server.port, "-c", clients, "-d", valueBytes, "-r", keys, "-n", count, "-P", pipelined)
                 .forEach((option, number) -> line.addAll(List.of(option, String.valueOf(number))));

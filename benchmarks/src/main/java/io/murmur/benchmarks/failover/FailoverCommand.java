@@ -151,8 +151,13 @@ public final class FailoverCommand implements Callable<Integer> {
     }
 
     private Load load(String name, Caller caller, FaultyNodes nodes) {
-        Load load =
-                new Load(name, caller, new ConcurrentHashMap<>(), ConcurrentHashMultiset.create(), new ArrayList<>(), new ArrayList<>());
+        Load load = new Load(
+                name,
+                caller,
+                new ConcurrentHashMap<>(),
+                ConcurrentHashMultiset.create(),
+                new ArrayList<>(),
+                new ArrayList<>());
         for (int number = 0; number < threads; number++) {
             Worker worker = new Worker(
                     name + "-" + number,
@@ -250,7 +255,8 @@ public final class FailoverCommand implements Callable<Integer> {
                     && findings.count(Finding.UNDERCOUNTED) == 0
                     && findings.count(Finding.TOOK_TAKEN) == 0;
             // Clients of Redis send a command again when its connection broke before the answer.
-            held &= !load.name().equals(MURMUR) || findings.count(Finding.COUNTED_TWICE) + findings.count(Finding.MET_ITSELF) == 0;
+            held &= !load.name().equals(MURMUR)
+                    || findings.count(Finding.COUNTED_TWICE) + findings.count(Finding.MET_ITSELF) == 0;
         }
         page.line("");
         for (Load load : loads) {

@@ -84,8 +84,7 @@ final class FaultyNodes implements AutoCloseable {
      * @param calls counts those that were made
      * @param progress says after each fault how it goes
      */
-    void play(LongSupplier calls, long enough, Supplier<String> progress)
-            throws IOException, InterruptedException {
+    void play(LongSupplier calls, long enough, Supplier<String> progress) throws IOException, InterruptedException {
         options.warmUp();
         act = Act.now(REST);
         options.rest();

@@ -16,8 +16,9 @@ public final class JmhCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        org.openjdk.jmh.Main.main(
-                arguments.stream().map(word -> word.equals("--help") ? "-h" : word).toArray(String[]::new));
+        org.openjdk.jmh.Main.main(arguments.stream()
+                .map(word -> word.equals("--help") ? "-h" : word)
+                .toArray(String[]::new));
         return 0;
     }
 }

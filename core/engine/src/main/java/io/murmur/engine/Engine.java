@@ -398,8 +398,7 @@ public final class Engine implements Receiver {
             case SyncReply reply -> toAsker(from, reply);
             case TrackingMessage.Track track -> {
                 if (ring() != null) {
-                    shards.forEach(
-                            shard -> shard.loop().run(() -> shard.cache().track(from, track)));
+                    shards.forEach(shard -> shard.loop().run(() -> shard.cache().track(from, track)));
                 }
             }
             case TrackingMessage.Changes report ->

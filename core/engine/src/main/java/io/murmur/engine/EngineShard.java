@@ -104,8 +104,8 @@ public final class EngineShard {
                 interception.rings(rings),
                 interception.hints(settings.keepsHints() ? hints : Hints.NONE));
         QuorumSettings quorumSettings = settings.quorum().apply(index);
-        this.quorum = new QuorumShard(
-                quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
+        this.quorum =
+                new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
         this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
         this.sync = new SyncShard(
                 new SyncEnvironment(

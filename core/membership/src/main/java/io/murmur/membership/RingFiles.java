@@ -95,7 +95,8 @@ final class RingFiles {
         return out;
     }
 
-    private static <T> @Nullable T load(RingStore store, String name, Function<WireReader, T> content) throws IOException {
+    private static <T> @Nullable T load(RingStore store, String name, Function<WireReader, T> content)
+            throws IOException {
         byte[] bytes = store.load(name);
         if (bytes == null) {
             return null;

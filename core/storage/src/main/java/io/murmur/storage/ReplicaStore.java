@@ -114,7 +114,15 @@ public final class ReplicaStore implements AutoCloseable {
         CommitLog.Callbacks callbacks = new CommitLog.Callbacks(
                 this::giveBack, this::oldestNeeded, this::flushOldMemoryTables, this::segmentsDeleted);
         this.log = new CommitLog(
-                disk, settings.logSegmentBytes(), settings.freeDiskFloor(), clock, threads.log(), fatal, counters, replayed, callbacks);
+                disk,
+                settings.logSegmentBytes(),
+                settings.freeDiskFloor(),
+                clock,
+                threads.log(),
+                fatal,
+                counters,
+                replayed,
+                callbacks);
         this.compactions = new CompactionSchedule(tables, threads.background(), jobs, losses, purge, counters);
         this.purges = new PurgeCycle(
                 shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::beginIfDue);

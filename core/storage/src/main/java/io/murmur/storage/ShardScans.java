@@ -28,7 +28,8 @@ final class ShardScans {
     /** Scans that have passed over hidden cells and go on behind them. */
     private final List<Scan> passing = new ArrayList<>();
 
-    ShardScans(Memtables memory, SsTableReads reads, Visibility visibility, SlotMetadata slotMetadata, IntPredicate owns) {
+    ShardScans(
+            Memtables memory, SsTableReads reads, Visibility visibility, SlotMetadata slotMetadata, IntPredicate owns) {
         this.memory = memory;
         this.reads = reads;
         this.visibility = visibility;

@@ -121,8 +121,8 @@ final class ShardStore implements Storage {
 
     /** A write found in the log. Blocks when a memtable is full. */
     void replay(long segment, Entry write) {
-        greatestReplayedTimestamp = Timestamps.max(
-                greatestReplayedTimestamp, write.cell().version().timestamp());
+        greatestReplayedTimestamp =
+                Timestamps.max(greatestReplayedTimestamp, write.cell().version().timestamp());
         memory.write(write.key(), write.cell(), segment);
         if (ClearMark.isKey(write.key())) {
             clears.take(write.key(), write.cell());
@@ -560,7 +560,10 @@ final class ShardStore implements Storage {
         public void done(int firstSlot, int lastSlot, Runnable then) {
             settled(() -> {
                 boolean isMended = slotMetadata.mend(
-                        firstSlot, lastSlot, ShardStore.this::owns, () -> threads.toShard(index, () -> mended(firstSlot, lastSlot, then)));
+                        firstSlot,
+                        lastSlot,
+                        ShardStore.this::owns,
+                        () -> threads.toShard(index, () -> mended(firstSlot, lastSlot, then)));
                 if (isMended) {
                     metadataWriter.writeSoon();
                 } else {

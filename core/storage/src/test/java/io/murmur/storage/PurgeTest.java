@@ -445,9 +445,7 @@ class PurgeTest {
                 bench.threads.runUntilIdle();
             }
 
-            assertThat(bench.store.counters().purged())
-                    .as("%d steps", steps)
-                    .isEqualTo(15);
+            assertThat(bench.store.counters().purged()).as("%d steps", steps).isEqualTo(15);
         }
         assertThat(failed).isPositive();
     }

@@ -148,7 +148,10 @@ public final class Server implements PeerLinks.WayBack {
     /** From here on frames may be long. */
     void letIn(Channel channel, FrameDecoder.Room room) {
         channel.pipeline()
-                .replace(FRAMES, FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
+                .replace(
+                        FRAMES,
+                        FRAMES,
+                        new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, room));
     }
 
     /** What a client may take of the room for long requests. */

@@ -70,7 +70,8 @@ public final class ClusterAdapter implements ClusterBackend {
                 .set(cache, settings)
                 .handle((changed, failure) -> failure == null
                         ? Optional.empty()
-                        : Optional.of(String.valueOf(CacheAdmin.Refused.of(failure).getMessage())));
+                        : Optional.of(
+                                String.valueOf(CacheAdmin.Refused.of(failure).getMessage())));
     }
 
     @Override

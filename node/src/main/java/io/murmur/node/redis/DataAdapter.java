@@ -141,13 +141,14 @@ public final class DataAdapter implements DataBackend {
         }
 
         void continueAfter(@Nullable Key after) {
-            shard.loop().execute(() -> engine.store().shard(shard.index()).scan(slot, slot, after, SCAN_PAGE, outcome -> {
-                switch (outcome) {
-                    case Storage.ScanOutcome.Page page -> visit(page);
-                    case Storage.ScanOutcome.Refused refused ->
-                        done.completeExceptionally(new IllegalStateException(refused.detail()));
-                }
-            }));
+            shard.loop()
+                    .execute(() -> engine.store().shard(shard.index()).scan(slot, slot, after, SCAN_PAGE, outcome -> {
+                        switch (outcome) {
+                            case Storage.ScanOutcome.Page page -> visit(page);
+                            case Storage.ScanOutcome.Refused refused ->
+                                done.completeExceptionally(new IllegalStateException(refused.detail()));
+                        }
+                    }));
         }
 
         private void visit(Storage.ScanOutcome.Page page) {

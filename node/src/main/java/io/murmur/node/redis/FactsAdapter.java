@@ -90,7 +90,8 @@ public record FactsAdapter(
 
     @Override
     public CompletableFuture<Long> pendingCalls() {
-        return EngineShard.askEach(engine.shards(), shard -> (long) shard.quorum().pendingCalls())
+        return EngineShard.askEach(
+                        engine.shards(), shard -> (long) shard.quorum().pendingCalls())
                 .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
     }
 }

@@ -65,7 +65,10 @@ class StartTest {
                     "in use",
                     "'port'");
             assertRefused(
-                    murmur("node", "--data", data, "--port", "" + TrainingRun.freePort(), "--http-port", port), "127.0.0.1:" + port, "in use", "'http.port'");
+                    murmur("node", "--data", data, "--port", "" + TrainingRun.freePort(), "--http-port", port),
+                    "127.0.0.1:" + port,
+                    "in use",
+                    "'http.port'");
         }
     }
 

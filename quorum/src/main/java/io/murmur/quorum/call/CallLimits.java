@@ -62,9 +62,7 @@ public final class CallLimits {
             return null;
         }
         // Followers have to save their place, or they could not make room.
-        return full.contains(key.cache()) && !ReservedKey.is(key)
-                ? new Failure.CacheFull(key.cache())
-                : refusal(value);
+        return full.contains(key.cache()) && !ReservedKey.is(key) ? new Failure.CacheFull(key.cache()) : refusal(value);
     }
 
     private @Nullable Failure refusal(byte[] value) {

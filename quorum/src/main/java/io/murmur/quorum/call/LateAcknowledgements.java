@@ -80,8 +80,7 @@ public final class LateAcknowledgements {
             return;
         }
         isTimed = true;
-        long leftNanos =
-                first.track.deadlineNanos() - environment.clock().monotonicNanos();
+        long leftNanos = first.track.deadlineNanos() - environment.clock().monotonicNanos();
         environment.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), this::expire);
     }
 

@@ -58,5 +58,4 @@ public interface Pending extends PeerCalls.Asker {
                 .map(TraceRecorder::trace)
                 .toList();
     }
-
 }

@@ -61,7 +61,8 @@ public final class CasCoordinator {
             Consumer<CasOutcome<R>> then) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         // Others wait for what has begun to be ended, however many they are.
-        Failure refusal = context.limits().refusal(key, cache, TransactionStep.isUrgent(change) ? 0 : context.pendingCalls());
+        Failure refusal =
+                context.limits().refusal(key, cache, TransactionStep.isUrgent(change) ? 0 : context.pendingCalls());
         if (refusal != null || cache == null) {
             then.accept(new CasOutcome.Failed<>(refusal == null ? QuorumFailures.unknownCache(key.cache()) : refusal));
             return;
@@ -77,7 +78,12 @@ public final class CasCoordinator {
                 placement,
                 writeTimeoutNanos,
                 operation);
-        change(track, placement, change, operation.of(track, context.counters()), context.times().aged(origin));
+        change(
+                track,
+                placement,
+                change,
+                operation.of(track, context.counters()),
+                context.times().aged(origin));
     }
 
     /** Runs a client's atomic operation. */
@@ -94,8 +100,15 @@ public final class CasCoordinator {
         }
         ReplicaPlan placement = context.plans().placement(key, cache.replicas());
         long deadlineNanos = context.times().deadline(asked.deadlineNanos(), asked.origin());
-        TraceRecorder track =
-                context.track(Trace.Kind.CHANGE, context.now(), deadlineNanos, key, Level.SERIAL, placement, writeTimeoutNanos, caller);
+        TraceRecorder track = context.track(
+                Trace.Kind.CHANGE,
+                context.now(),
+                deadlineNanos,
+                key,
+                Level.SERIAL,
+                placement,
+                writeTimeoutNanos,
+                caller);
         change(
                 track,
                 placement,

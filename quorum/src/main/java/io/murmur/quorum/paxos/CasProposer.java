@@ -93,7 +93,11 @@ final class CasProposer implements Pending {
      * @param isInOneTrip whether its ballot was promised together with the previous cell
      * @param next the ballot to promise together with this cell, or null
      */
-    private record Proposal(Cell cell, List<Applied<?>> operations, boolean isInOneTrip, @Nullable Version next) {}
+    private record Proposal(
+            Cell cell,
+            List<Applied<?>> operations,
+            boolean isInOneTrip,
+            @Nullable Version next) {}
 
     private final CallContext context;
     private final Shared shared;
@@ -151,10 +155,8 @@ final class CasProposer implements Pending {
     /** A further operation: of the next round, if one is under way. */
     void add(CasCall<?> call) {
         waiting.add(call, phase == Phase.PREPARING);
-        long leftNanos =
-                call.track().deadlineNanos() - context.now();
-        call.endsAt(
-                context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), () -> expire(call)));
+        long leftNanos = call.track().deadlineNanos() - context.now();
+        call.endsAt(context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), () -> expire(call)));
         if (taken.isFreeTo(call)) {
             begin();
         }
@@ -244,7 +246,10 @@ final class CasProposer implements Pending {
         id = context.calls().open(this);
         isPatienceShort = false;
         round = new CasRound(
-                context, placement, phaseOfRound == Phase.ACCEPTING, context.plans().alive(placement));
+                context,
+                placement,
+                phaseOfRound == Phase.ACCEPTING,
+                context.plans().alive(placement));
         if (round.tally().isHopeless() && mayOwnersBeBack()) {
             return false;
         }
@@ -442,9 +447,19 @@ final class CasProposer implements Pending {
         }
         boolean hadConflict = timer.changed();
         if (!hadConflict) {
-            shared.leases().keep(key, new PreparedBallot(accepted.cell(), accepted.next(), round.placement().epoch(), true));
+            shared.leases()
+                    .keep(
+                            key,
+                            new PreparedBallot(
+                                    accepted.cell(),
+                                    accepted.next(),
+                                    round.placement().epoch(),
+                                    true));
         }
-        done(accepted.operations(), accepted.cell().version(), Integer.bitCount(round.tally().acknowledged()));
+        done(
+                accepted.operations(),
+                accepted.cell().version(),
+                Integer.bitCount(round.tally().acknowledged()));
     }
 
     private void done(List<Applied<?>> all, @Nullable Version version, int holders) {

@@ -190,9 +190,7 @@ final class CasQueue {
             Origin origin = call.origin();
             if (origin != null
                     && promised != null
-                    && (!lease.isPromisedAhead()
-                            || origin.again()
-                            || !CasAcceptor.isFor(origin.version(), promised))) {
+                    && (!lease.isPromisedAhead() || origin.again() || !CasAcceptor.isFor(origin.version(), promised))) {
                 return false;
             }
         }

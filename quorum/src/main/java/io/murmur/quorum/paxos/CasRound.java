@@ -219,9 +219,7 @@ final class CasRound {
      */
     boolean standsAsItIs(@Nullable Cell current) {
         return current == null
-                || (!context.limits().hasExpiredJustNow(
-                                current, context.wallMillis())
-                        && isSettled(current));
+                || (!context.limits().hasExpiredJustNow(current, context.wallMillis()) && isSettled(current));
     }
 
     Failure unavailable() {

@@ -42,9 +42,7 @@ final class TakenKey {
 
     /** Whether the own copy says that it is taken, and all that wait have to. To ask other owners would only be in the way of whoever has taken it. */
     boolean isSeenHere(ReplicaPlan placement, CasQueue waiting) {
-        Storage.ReadOutcome.Found here = placement.self() < 0 || looks == MOST_LOOKS
-                ? null
-                : storage.readAtOnce(key);
+        Storage.ReadOutcome.Found here = placement.self() < 0 || looks == MOST_LOOKS ? null : storage.readAtOnce(key);
         GroupLock held = here == null ? null : GroupLock.of(here.cell());
         if (held == null || waiting.isAnyPassing(held)) {
             looks = 0;

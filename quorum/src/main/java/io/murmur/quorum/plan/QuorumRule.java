@@ -36,8 +36,7 @@ public record QuorumRule(int[] inAll, int[][] inRegion) {
                     case QUORUM, SERIAL -> inAll[list] = majority(size);
                     case ALL -> inAll[list] = Math.max(1, size);
                     case LOCAL_ONE -> askLocally(list, 1);
-                    case LOCAL_QUORUM ->
-                        askLocally(list, majority(Integer.bitCount(owners & placement.region(0))));
+                    case LOCAL_QUORUM -> askLocally(list, majority(Integer.bitCount(owners & placement.region(0))));
                     case EACH_QUORUM -> askEachRegion(list, owners, placement);
                 }
             }

@@ -55,7 +55,9 @@ final class LateAnswers implements Pending {
         outstanding |= others;
         for (int place = 0; place < call.placement().size(); place++) {
             if ((others & (1 << place)) != 0) {
-                call.context().requests().ask(call.track(), call.placement(), place, call.readDigest(id), Reason.SAMPLE);
+                call.context()
+                        .requests()
+                        .ask(call.track(), call.placement(), place, call.readDigest(id), Reason.SAMPLE);
             }
         }
     }

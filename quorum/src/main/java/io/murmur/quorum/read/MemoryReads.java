@@ -136,7 +136,7 @@ final class MemoryReads {
                 send();
             });
         }
-        ReadBatch batch = new ReadBatch( owner);
+        ReadBatch batch = new ReadBatch(owner);
         open.add(batch);
         return batch;
     }
@@ -157,8 +157,7 @@ final class MemoryReads {
         Cell cell = read.cell();
         // Looking at the clock would be a tenth of all this, and only what expires needs it.
         boolean canExpire = cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
-        Cell.Live visible =
-                Cell.visible(cell, canExpire ? context.wallMillis() : 0);
+        Cell.Live visible = Cell.visible(cell, canExpire ? context.wallMillis() : 0);
         if (read.isUse()) {
             if (visible == null) {
                 context.accessListener().onMiss(read.key(), cell);
@@ -253,7 +252,8 @@ final class MemoryReads {
                 take(0, all, refused.epoch());
                 BatchPlaces.forEach(
                         all,
-                        place -> tell(new PeerReply.Refused(asked.get(place).id(), refused.epoch(), refused.failure())));
+                        place ->
+                                tell(new PeerReply.Refused(asked.get(place).id(), refused.epoch(), refused.failure())));
             }
         }
 
@@ -278,7 +278,8 @@ final class MemoryReads {
                 latency.record(tookNanos);
                 context.ended();
                 answer(
-                        read, 1 << read.placement().self() | 1 << read.placement().placeOf(owner));
+                        read,
+                        1 << read.placement().self() | 1 << read.placement().placeOf(owner));
             });
         }
 

@@ -93,10 +93,9 @@ final class PendingRead implements Pending {
      * share of its time: what the operation lacks, this read may do without.
      */
     void startBehind(CasCall<?> before) {
-        long leftNanos =
-                call.track().deadlineNanos() - context.now();
-        Timer patience = context.timers()
-                .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::startOnce);
+        long leftNanos = call.track().deadlineNanos() - context.now();
+        Timer patience =
+                context.timers().after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::startOnce);
         before.whenAnswered(() -> {
             patience.cancel();
             startOnce();
@@ -160,7 +159,8 @@ final class PendingRead implements Pending {
         askedFirst = asked;
         lost = placement.all() & ~context.plans().alive(placement) & ~asked;
         call.track().readInBatch(other);
-        answers.add(placement.self(), new PeerReply.ReadReply(id, placement.epoch(), own, PeerReply.Standing.FORGOTTEN));
+        answers.add(
+                placement.self(), new PeerReply.ReadReply(id, placement.epoch(), own, PeerReply.Standing.FORGOTTEN));
         if (context.plans().isOutdated(placement)) {
             routeAgain();
             return;
@@ -198,7 +198,13 @@ final class PendingRead implements Pending {
 
     private void askDigest(int place) {
         asked |= 1 << place;
-        context.requests().ask(call.track(), placement, place, call.readDigest(id), call.track().reason());
+        context.requests()
+                .ask(
+                        call.track(),
+                        placement,
+                        place,
+                        call.readDigest(id),
+                        call.track().reason());
     }
 
     private void scheduleHedge() {
@@ -333,9 +339,7 @@ final class PendingRead implements Pending {
 
     private void noteLatency(int place) {
         if (place != placement.self() && answers.isSilent(place) && (askedFirst & (1 << place)) != 0) {
-            context.plans()
-                    .latency(placement.node(place))
-                    .record(context.now() - startedNanos);
+            context.plans().latency(placement.node(place)).record(context.now() - startedNanos);
         }
     }
 

@@ -164,8 +164,7 @@ final class ReadCall {
         if (lock != null) {
             // It may be what was there before, as whatever one owner answers.
             shared.atomics().lockFound(track.key(), lock);
-            visible =
-                    Cell.visible(lock.former(), context.wallMillis());
+            visible = Cell.visible(lock.former(), context.wallMillis());
         }
         end(new Value(visible, cell == null ? null : cell.version(), Integer.bitCount(holders)));
     }
@@ -192,22 +191,24 @@ final class ReadCall {
     /** Reads as an atomic operation that changes nothing: an atomic operation under way may miss what has been found. */
     void inOrder() {
         track.beginAgain(Reason.CONFLICT, placement);
-        shared.atomics().change(
-                track,
-                placement,
-                READING,
-                new CasCall.Told<>() {
-                    @Override
-                    public void done(Optional<Cell.Live> found, @Nullable Version version, int holders, int required) {
-                        end(new Value(found.orElse(null), version, holders));
-                    }
+        shared.atomics()
+                .change(
+                        track,
+                        placement,
+                        READING,
+                        new CasCall.Told<>() {
+                            @Override
+                            public void done(
+                                    Optional<Cell.Live> found, @Nullable Version version, int holders, int required) {
+                                end(new Value(found.orElse(null), version, holders));
+                            }
 
-                    @Override
-                    public void failed(Failure failure) {
-                        fail(failure);
-                    }
-                },
-                null);
+                            @Override
+                            public void failed(Failure failure) {
+                                fail(failure);
+                            }
+                        },
+                        null);
     }
 
     /** A failed read has no effect, whatever became of a repair. */

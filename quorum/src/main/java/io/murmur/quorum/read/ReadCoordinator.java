@@ -53,8 +53,9 @@ public final class ReadCoordinator {
         }
         sendWritesOf.accept(key);
         ReplicaPlan placement = context.plans().placement(key, cache.replicas());
-        boolean isSampled =
-                ReadCall.asksOneAlone(level) && context.environment().random().nextDouble() < context.settings().backgroundRepairShare();
+        boolean isSampled = ReadCall.asksOneAlone(level)
+                && context.environment().random().nextDouble()
+                        < context.settings().backgroundRepairShare();
         boolean isUse = !(request instanceof ClientRequest.GetAll all) || all.isUse();
         boolean isChanging = shared.atomics().isChanging(key);
         if (!isChanging
@@ -62,8 +63,15 @@ public final class ReadCoordinator {
                 && memoryReads.take(key, level, placement, request.deadlineNanos(), isUse, caller)) {
             return;
         }
-        TraceRecorder track =
-                context.track(Trace.Kind.GET, context.now(), request.deadlineNanos(), key, level, placement, shared.timeoutNanos(), caller);
+        TraceRecorder track = context.track(
+                Trace.Kind.GET,
+                context.now(),
+                request.deadlineNanos(),
+                key,
+                level,
+                placement,
+                shared.timeoutNanos(),
+                caller);
         PendingRead read = new PendingRead(new ReadCall(shared, track, placement, isSampled, isUse));
         CasCall<?> before = isChanging ? shared.atomics().lastOperation(key) : null;
         if (before == null) {

@@ -91,7 +91,8 @@ final class ReadRepair implements Pending {
         this.merged = first.cell();
         this.lost = first.lost();
         this.refusal = first.refusal();
-        this.tally = new ResponseTracker(call.placement(), call.requirement(), call.placement().all() & ~lost);
+        this.tally = new ResponseTracker(
+                call.placement(), call.requirement(), call.placement().all() & ~lost);
         this.id = context.calls().nextId();
         this.startedNanos = context.now();
     }
@@ -166,13 +167,18 @@ final class ReadRepair implements Pending {
     private void send(int stale, Reason why) {
         toldToHold |= stale;
         // Not until the first read's deadline: others may wait for longer.
-        context.requests().repair(
-                call.track(),
-                call.placement(),
-                stale,
-                new PeerRequest.Write(
-                        id, call.placement().epoch(), startedNanos + repairs.longestNanos, call.track().key(), merged),
-                why);
+        context.requests()
+                .repair(
+                        call.track(),
+                        call.placement(),
+                        stale,
+                        new PeerRequest.Write(
+                                id,
+                                call.placement().epoch(),
+                                startedNanos + repairs.longestNanos,
+                                call.track().key(),
+                                merged),
+                        why);
     }
 
     @Override

@@ -130,7 +130,9 @@ public final class Replica {
         Failure refusal = refusal(request, now, since, cache);
         if (refusal != null || cache == null) {
             counters.countReplicaRefusal();
-            Failure why = refusal != null ? refusal : QuorumFailures.unknownCache(request.key().cache());
+            Failure why = refusal != null
+                    ? refusal
+                    : QuorumFailures.unknownCache(request.key().cache());
             reply.accept(new PeerReply.Refused(request.id(), now.epoch(), why));
             return;
         }
@@ -522,11 +524,7 @@ public final class Replica {
         private @Nullable WriteOutcome written;
 
         /** @param arrivedNanos when the request came, on the monotonic clock */
-        AcceptedCell(
-                PeerRequest.Accept accept,
-                long epoch,
-                long arrivedNanos,
-                Consumer<PeerReply> reply) {
+        AcceptedCell(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
             this.accept = accept;
             this.epoch = epoch;
             this.arrivedNanos = arrivedNanos;

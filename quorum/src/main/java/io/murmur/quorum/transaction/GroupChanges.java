@@ -151,7 +151,9 @@ public final class GroupChanges {
             }
         }
         Decisions own = decisions.computeIfAbsent(
-                GroupDecision.key(first.cache(), first.slot(), context.environment().self()), Decisions::new);
+                GroupDecision.key(
+                        first.cache(), first.slot(), context.environment().self()),
+                Decisions::new);
         if (own.waiting.size() >= MOST) {
             context.counters().countOverload();
             then.accept(new CasOutcome.Failed<>(
@@ -161,8 +163,7 @@ public final class GroupChanges {
         long now = context.now();
         long leftNanos = Math.min(deadlineNanos - now, sinceNanos + LONGEST_NANOS - now);
         GroupCall<R> call = new GroupCall<>(keys, now + leftNanos, change, then);
-        call.endsAt(context.timers()
-                .after(Duration.ofNanos(Math.max(0, leftNanos)), () -> call.fail(OVER)));
+        call.endsAt(context.timers().after(Duration.ofNanos(Math.max(0, leftNanos)), () -> call.fail(OVER)));
         own.waiting.add(call);
         if (!own.isBusy) {
             own.isBusy = true;
@@ -177,7 +178,7 @@ public final class GroupChanges {
             own.isBusy = false;
             forgetSome();
         } else if (own.isKnown) {
-            new GroupChange( own, together(own)).begin();
+            new GroupChange(own, together(own)).begin();
         } else {
             findLast(own);
         }
@@ -326,7 +327,8 @@ public final class GroupChanges {
         about.isAskedAbout = true;
         long overdueNanos = about.sinceNanos + PATIENCE_NANOS;
         boolean isOverdue = isOver(overdueNanos);
-        about.askNanos = context.now() + (isOverdue ? PAUSE_NANOS : Math.min(PAUSE_NANOS, overdueNanos - context.now()));
+        about.askNanos =
+                context.now() + (isOverdue ? PAUSE_NANOS : Math.min(PAUSE_NANOS, overdueNanos - context.now()));
         change(
                 GroupDecision.key(key.cache(), key.slot(), about.group.node()),
                 context.now() + LONGEST_NANOS,
@@ -498,7 +500,8 @@ public final class GroupChanges {
                 release(keys.subList(0, tried));
                 begin();
             } else if (isHeldByAnother) {
-                // Nobody may wait for a key while it holds one that comes later. The next change has fewer keys, and takes
+                // Nobody may wait for a key while it holds one that comes later. The next change has fewer keys, and
+                // takes
                 // them in order.
                 release(keys.stream().filter(found::containsKey).toList());
                 decisions.toTakeInOrder = IN_ORDER;
@@ -561,7 +564,11 @@ public final class GroupChanges {
                 }
                 next = together;
                 changed.forEach((key, state) -> held.put(
-                        key, state == null ? null : new Cell.Live(context.hybridClock().stamp(), state.expiresAtMillis(), state.value())));
+                        key,
+                        state == null
+                                ? null
+                                : new Cell.Live(
+                                        context.hybridClock().stamp(), state.expiresAtMillis(), state.value())));
                 call.isInDoubt(!changed.isEmpty());
                 applied.add(call);
             }
@@ -614,7 +621,8 @@ public final class GroupChanges {
 
         /** Gives keys back as they were. */
         private void release(List<Key> taken) {
-            taken.forEach(key -> GroupChanges.this.release(key, new GroupSteps.Release(group, null, null), ignored -> {}));
+            taken.forEach(
+                    key -> GroupChanges.this.release(key, new GroupSteps.Release(group, null, null), ignored -> {}));
         }
 
         /** Calls that have not been answered are for the next change. */

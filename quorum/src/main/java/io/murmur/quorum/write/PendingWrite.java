@@ -125,7 +125,7 @@ final class PendingWrite implements Pending {
         this.call = call;
         this.origin = origin;
         this.isSloppy = isSloppy && !track.level().equals(Level.ANY);
-        this.round = new WriteRound( placement, call.content().of(origin.version()));
+        this.round = new WriteRound(placement, call.content().of(origin.version()));
     }
 
     /** Returns whether a client may send it again. */
@@ -166,8 +166,9 @@ final class PendingWrite implements Pending {
         long now = context.now();
         long leftNanos = track.deadlineNanos() - now;
         // Its version is of a moment ago, and would bury what its client has written since it gave up.
-        boolean isHeldUp =
-                !isRepeatable() && !ClearMark.isKey(track.key()) && now - track.startedNanos() > CallTimes.UNNAMED_NANOS;
+        boolean isHeldUp = !isRepeatable()
+                && !ClearMark.isKey(track.key())
+                && now - track.startedNanos() > CallTimes.UNNAMED_NANOS;
         if (leftNanos <= 0 || isHeldUp) {
             end(new Failed(new Failure.Timeout(0, round.tally.required(), Effect.NONE)));
             return;
@@ -253,8 +254,7 @@ final class PendingWrite implements Pending {
                 end(new Failed(round.failure()));
             }
         } else if (round.superseding() != null && patience == null) {
-            long leftNanos =
-                    track.deadlineNanos() - context.now();
+            long leftNanos = track.deadlineNanos() - context.now();
             patience = context.timers()
                     .after(Duration.ofNanos(CallTimes.shareOf(leftNanos, PATIENCE_SHARE)), this::loseHope);
         }
@@ -309,7 +309,10 @@ final class PendingWrite implements Pending {
         }
         context.counters().countRestamp();
         context.hybridClock().observe(greater);
-        nextRound(Reason.RESTAMP, placement, call.content().of(context.hybridClock().stamp()));
+        nextRound(
+                Reason.RESTAMP,
+                placement,
+                call.content().of(context.hybridClock().stamp()));
     }
 
     /** Another coordinator has been here before. */
@@ -351,7 +354,7 @@ final class PendingWrite implements Pending {
     }
 
     private void sendToTheLiving(ReplicaPlan placement, Cell cell) {
-        round = new WriteRound( placement, cell);
+        round = new WriteRound(placement, cell);
         boolean isPossible = !round.tally.isHopeless() || doHintsCount();
         if (!isPossible) {
             patience = round.whenOwnersMayBeBack(this::lookForOwnersAgain);
@@ -626,10 +629,12 @@ final class PendingWrite implements Pending {
                 hinted |= 1 << place;
                 context.requests().hint(track, owner, cell, kept -> standInAnswered(place, kept));
             } else {
-                context.requests().askStandIn(
-                        track,
-                        standIn,
-                        new PeerRequest.Hint(id, placement.epoch(), track.deadlineNanos(), owner, track.key(), cell));
+                context.requests()
+                        .askStandIn(
+                                track,
+                                standIn,
+                                new PeerRequest.Hint(
+                                        id, placement.epoch(), track.deadlineNanos(), owner, track.key(), cell));
             }
         }
 
@@ -643,8 +648,9 @@ final class PendingWrite implements Pending {
             // What is told at once may begin the next round.
             for (int place = 0; place < placement.size() && isIn(this); place++) {
                 if ((absent & (1 << place)) != 0) {
-                    boolean called =
-                            standIns != null && requirement.gains(0, place, placement) && standIns.choose(place) != null;
+                    boolean called = standIns != null
+                            && requirement.gains(0, place, placement)
+                            && standIns.choose(place) != null;
                     all &= called;
                     if (called) {
                         askStandIn(place);

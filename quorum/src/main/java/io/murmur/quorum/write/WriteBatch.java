@@ -281,8 +281,8 @@ final class WriteBatch implements PeerCalls.Asker {
         track.endedInBatch();
         int silent = placement.all() & ~write.holders & ~placement.own();
         if (silent != 0) {
-            context.lateAcknowledgements().await(
-                    write.request.id(), track, placement, write.request.cell(), silent, null);
+            context.lateAcknowledgements()
+                    .await(write.request.id(), track, placement, write.request.cell(), silent, null);
         }
     }
 

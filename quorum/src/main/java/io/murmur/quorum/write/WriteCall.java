@@ -61,7 +61,6 @@ record WriteCall(
 
     /** Sends it by itself. */
     void start(CallContext context, boolean isSloppy) {
-        new PendingWrite(context, track(context), this, origin(context.hybridClock()), placement, isSloppy)
-                .start();
+        new PendingWrite(context, track(context), this, origin(context.hybridClock()), placement, isSloppy).start();
     }
 }

@@ -84,9 +84,7 @@ public final class WriteCoordinator {
         long expiresAtMillis = CallLimits.expiry(
                 timeToLiveMillis,
                 cache.timeToLive(),
-                given == null
-                        ? context.wallMillis()
-                        : given.version().wallMillis());
+                given == null ? context.wallMillis() : given.version().wallMillis());
         write(
                 Trace.Kind.PUT,
                 request,
@@ -131,8 +129,9 @@ public final class WriteCoordinator {
             return;
         }
         Ring ring = context.environment().ring().current();
-        int[] partitions =
-                IntStream.range(0, ring.partitions()).filter(context.settings()::isOwn).toArray();
+        int[] partitions = IntStream.range(0, ring.partitions())
+                .filter(context.settings()::isOwn)
+                .toArray();
         ClearResult result = new ClearResult(partitions.length, then);
         for (int partition : partitions) {
             int first = ring.firstSlot(partition);
@@ -176,7 +175,8 @@ public final class WriteCoordinator {
             return;
         }
         long startedNanos = given == null ? sinceNanos : context.now();
-        long leftNanos = Math.min(context.times().deadline(request.deadlineNanos(), given) - startedNanos, timeoutNanos);
+        long leftNanos =
+                Math.min(context.times().deadline(request.deadlineNanos(), given) - startedNanos, timeoutNanos);
         WriteCall call = new WriteCall(
                 kind,
                 key,
@@ -190,7 +190,12 @@ public final class WriteCoordinator {
         if (level.equals(Level.SERIAL)) {
             Cell cell = content.of(call.origin(context.hybridClock()).version());
             TraceRecorder track = call.track(context);
-            atomics.change(track, placement, SerialWrite.of(cell), new SerialWrite(context.counters(), track, cell.version()), call.given());
+            atomics.change(
+                    track,
+                    placement,
+                    SerialWrite.of(cell),
+                    new SerialWrite(context.counters(), track, cell.version()),
+                    call.given());
             return;
         }
         // It is newer than the ballot promised ahead, which would only be refused.

@@ -43,8 +43,7 @@ class ReplicaPlanTest {
         ReplicaPlan placement = new ReplicaPlan(ring, 0, 3, node(4));
 
         assertThat(regions(placement)).hasSize(3);
-        assertThat(placement.region(0))
-                .isEqualTo(1 << placement.placeOf(node(4)) | 1 << placement.placeOf(node(5)));
+        assertThat(placement.region(0)).isEqualTo(1 << placement.placeOf(node(4)) | 1 << placement.placeOf(node(5)));
         int union = 0;
         for (int mask : regions(placement)) {
             assertThat(union & mask).isZero();

@@ -28,6 +28,7 @@ class DecisionPauseTest {
 
     /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
     private static final int SEED_THAT_TEARS_A_BACKUP = 23;
+
     private static final int STEPS = 4000;
     private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
 

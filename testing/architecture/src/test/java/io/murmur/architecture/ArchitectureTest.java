@@ -37,8 +37,16 @@ class ArchitectureTest {
     private static final JavaClasses CARELESS = new ClassFileImporter().importClasses(Careless.class, Exposed.class);
 
     private static final List<String> PROTOCOL_MODULES = List.of(
-            "core/model", "core/protocol", "core/cluster", "core/membership", "core/cache", "core/engine",
-            "quorum", "gossip", "hinted-handoff", "anti-entropy");
+            "core/model",
+            "core/protocol",
+            "core/cluster",
+            "core/membership",
+            "core/cache",
+            "core/engine",
+            "quorum",
+            "gossip",
+            "hinted-handoff",
+            "anti-entropy");
 
     private static final DescribedPredicate<JavaClass> PROTOCOL = resideInAnyPackage(
             "io.murmur.model..",
@@ -53,7 +61,12 @@ class ArchitectureTest {
             "io.murmur.engine..");
 
     private static final String[] NETWORK_PACKAGES = {
-        "io.murmur.transport..", "io.murmur.security..", "io.murmur.redis..", "io.murmur.node..", "io.murmur.client..", "io.murmur.benchmarks.."
+        "io.murmur.transport..",
+        "io.murmur.security..",
+        "io.murmur.redis..",
+        "io.murmur.node..",
+        "io.murmur.client..",
+        "io.murmur.benchmarks.."
     };
 
     private static ArchRule only(String library, String... packages) {
@@ -109,7 +122,9 @@ class ArchitectureTest {
 
     @Test
     void clientDoesNotDependOnThePeerProtocol() {
-        String[] clientSide = {"io.murmur.client..", "io.murmur.transport..", "io.murmur.protocol..", "io.murmur.model.."};
+        String[] clientSide = {
+            "io.murmur.client..", "io.murmur.transport..", "io.murmur.protocol..", "io.murmur.model.."
+        };
         noClasses()
                 .that()
                 .resideInAnyPackage(clientSide)

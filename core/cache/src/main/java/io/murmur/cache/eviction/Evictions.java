@@ -70,7 +70,8 @@ final class Evictions {
                 int firstSlot = ring.firstSlot(partition);
                 ReplicaPlan plan = quorum.plans().placement(firstSlot, cache.replicas());
                 if (plan.self() >= 0
-                        && (isForAll || Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self())) {
+                        && (isForAll
+                                || Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self())) {
                     slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
                 }
             }

@@ -38,9 +38,7 @@ final class SharedUses {
      * @param asked places of the owners that know of it
      */
     void share(Key key, @Nullable Cell found, ReplicaPlan plan, int asked) {
-        if (!(found instanceof Cell.Live)
-                || Cell.isGhost(found)
-                || !isEvictedByUse(settings.caches(), key)) {
+        if (!(found instanceof Cell.Live) || Cell.isGhost(found) || !isEvictedByUse(settings.caches(), key)) {
             return;
         }
         int alive = plans.alive(plan);
@@ -50,15 +48,16 @@ final class SharedUses {
                         && environment.random().nextInt(REMIND_EVERY) != 0)) {
             return;
         }
-        long deadlineNanos = environment.clock().monotonicNanos()
-                + settings.readTimeout().toNanos();
+        long deadlineNanos =
+                environment.clock().monotonicNanos() + settings.readTimeout().toNanos();
         for (int place = 0; place < plan.size(); place++) {
             if ((unaware & (1 << place)) != 0) {
                 environment
                         .network()
                         .send(
                                 plan.node(place),
-                                new PeerRequest.ReadDigest(environment.calls().nextId(), plan.epoch(), deadlineNanos, key));
+                                new PeerRequest.ReadDigest(
+                                        environment.calls().nextId(), plan.epoch(), deadlineNanos, key));
             }
         }
     }

@@ -83,7 +83,8 @@ public final class Expiries implements CellObserver {
     private record Due(long atMillis, Key key, boolean isOthers) {}
 
     /** @param reporter knows which caches are followed, and is told of their expiries */
-    public Expiries(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, ChangeReporter reporter) {
+    public Expiries(
+            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, ChangeReporter reporter) {
         this.environment = environment;
         this.settings = settings;
         this.quorum = quorum;
@@ -223,7 +224,8 @@ public final class Expiries implements CellObserver {
 
     private void look(Due due, CacheSettings cache) {
         ReplicaPlan plan = quorum.plans().placement(due.key(), cache.replicas());
-        boolean isFirst = plan.self() >= 0 && Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
+        boolean isFirst =
+                plan.self() >= 0 && Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
         if (isFirst) {
             environment.storage().read(due.key(), held -> {
                 // What has been cleared or evicted meanwhile did not expire.

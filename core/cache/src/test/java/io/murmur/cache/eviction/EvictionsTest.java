@@ -182,7 +182,8 @@ class EvictionsTest {
     /** Returns what is to be accepted for a value with a time to live that is too much, when the second owner holds this for its key. */
     private Cell evictedWhereAnotherHolds(UnaryOperator<Cell.Live> held) {
         CacheSettings cache = small().within(new CacheBudget(Long.MAX_VALUE, 1, CacheBudget.Eviction.TTL));
-        CacheBench other = new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
+        CacheBench other =
+                new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
         Key key = hold(SELF).get(0);
         Cell.Live expiring =
                 new Cell.Live(new Version(timestampOf(key), SELF), Bench.WALL_MILLIS + 60_000, new byte[9]);
@@ -226,7 +227,8 @@ class EvictionsTest {
     @Test
     void aValueThatGetsRoundAfterRoundIsTheYoungestEachTime() {
         CacheSettings cache = small().within(new CacheBudget(Long.MAX_VALUE, VALUES - 1, CacheBudget.Eviction.LRU));
-        CacheBench alone = new CacheBench(Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
+        CacheBench alone =
+                new CacheBench(Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), Bench.SHARD));
         List<Key> keys = hold(SELF);
         alone.storage.held.putAll(heldBy(keys));
         keys.forEach(key -> alone.storage.used.add(new Uses.Used(key, Uses.MAX_USES, true)));
@@ -256,9 +258,7 @@ class EvictionsTest {
         caches.adopt(other.ring.with(List.of(CacheSettings.named("small")), List.of()));
         other.call(new ClientRequest.Get(1, 1, other.inFiveSeconds(), Key.of("small", "key"), Level.ONE));
         other.adopt(other.ring);
-        assertThat(other.cache.uses().values())
-                .extracting(CacheUse::misses)
-                .containsExactly(1L);
+        assertThat(other.cache.uses().values()).extracting(CacheUse::misses).containsExactly(1L);
 
         caches.adopt(other.ring);
         other.adopt(other.ring);

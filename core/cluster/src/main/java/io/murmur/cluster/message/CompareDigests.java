@@ -12,7 +12,8 @@ import java.util.List;
  * @param epoch of the sender's ring
  * @param reads at most {@link #MAX_READS}
  */
-public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read> reads) implements PeerMessage, Message.Request {
+public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read> reads)
+        implements PeerMessage, Message.Request {
 
     /** One for each bit of a reply. */
     public static final int MAX_READS = Long.SIZE;

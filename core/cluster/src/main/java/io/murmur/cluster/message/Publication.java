@@ -11,7 +11,8 @@ import java.util.Arrays;
  * @param channel not to be changed
  * @param content not to be changed
  */
-public record Publication(long id, String cache, boolean isSharded, byte[] channel, byte[] content) implements PeerMessage {
+public record Publication(long id, String cache, boolean isSharded, byte[] channel, byte[] content)
+        implements PeerMessage {
 
     /** For all. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {

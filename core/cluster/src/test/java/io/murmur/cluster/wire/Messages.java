@@ -740,7 +740,10 @@ final class Messages {
                 .as((ring, change, caches) -> inTransition(ring, change)
                         .with(
                                 caches,
-                                caches.stream().limit(1).map(CacheSettings::name).toList()));
+                                caches.stream()
+                                        .limit(1)
+                                        .map(CacheSettings::name)
+                                        .toList()));
     }
 
     private static Arbitrary<CacheSettings> caches() {

@@ -26,8 +26,9 @@ public final class DiskFiles {
      */
     public static void checkVersion(String name, long magic, long expectedMagic) throws IOException {
         if (magic != expectedMagic && magic >>> Byte.SIZE == expectedMagic >>> Byte.SIZE) {
-            throw new IOException(name + " has format version " + version(magic) + ", but this build reads only version "
-                    + version(expectedMagic) + "; use the build that wrote it, or start with an empty data folder");
+            throw new IOException(name + " has format version " + version(magic)
+                    + ", but this build reads only version " + version(expectedMagic)
+                    + "; use the build that wrote it, or start with an empty data folder");
         }
     }
 

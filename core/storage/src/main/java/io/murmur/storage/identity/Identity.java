@@ -41,5 +41,4 @@ public final class Identity {
         disk.rename(temporary, name);
         disk.syncFolder(name.substring(0, name.indexOf('/')));
     }
-
 }

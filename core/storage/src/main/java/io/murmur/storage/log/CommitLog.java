@@ -111,7 +111,8 @@ public final class CommitLog {
      * @param begun a new segment has been begun
      * @param deleted takes the oldest segment left after others may have been deleted; greater than any when there is none
      */
-    public record Callbacks(Consumer<LogBatch> giveBack, LongSupplier oldestNeeded, Runnable begun, LongConsumer deleted) {}
+    public record Callbacks(
+            Consumer<LogBatch> giveBack, LongSupplier oldestNeeded, Runnable begun, LongConsumer deleted) {}
 
     /** Hands a batch over. From a shard's thread; does not block. */
     void append(LogBatch batch) {

@@ -148,7 +148,8 @@ public final class RowCache {
      * @param from where the part begins: 0 at first, then what the call before returned
      * @return where the next part begins, 0 when there is none
      */
-    public long findUsed(long from, String cache, long upToTimestamp, BiPredicate<Key, Cell> isCleared, List<Uses.Used> found) {
+    public long findUsed(
+            long from, String cache, long upToTimestamp, BiPredicate<Key, Cell> isCleared, List<Uses.Used> found) {
         return index.showSegment(from, row -> {
             if (rows.uses(row) > 0 && records.isValue(rows.record(row), cache, upToTimestamp)) {
                 Key key = records.key(rows.record(row));

@@ -184,7 +184,8 @@ public final class SlotMetadata {
     }
 
     /** Asks for higher purge boundaries; a damaged slot has none. */
-    public synchronized void raise(int firstSlot, int lastSlot, IntPredicate wanted, long wallMillis, Runnable durable) {
+    public synchronized void raise(
+            int firstSlot, int lastSlot, IntPredicate wanted, long wallMillis, Runnable durable) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (wanted.test(slot) && purgeBoundaries[slot] < wallMillis && !damaged.get(slot)) {
                 purgeBoundaries[slot] = wallMillis;

@@ -38,7 +38,12 @@ public final class Scrub {
     /** A table read in part. */
     private record UnderWay(SsTable table, Disk.Source source, CRC32C crc, long[] read) {}
 
-    public Scrub(SsTableSet tables, StoreThreads threads, BackgroundJobs jobs, StoreCounters counters, DamageHandler losses) {
+    public Scrub(
+            SsTableSet tables,
+            StoreThreads threads,
+            BackgroundJobs jobs,
+            StoreCounters counters,
+            DamageHandler losses) {
         this.tables = tables;
         this.threads = threads;
         this.jobs = jobs;

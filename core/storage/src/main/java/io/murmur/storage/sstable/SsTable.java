@@ -41,7 +41,12 @@ public final class SsTable {
     private final AtomicInteger readers = new AtomicInteger(1);
 
     private SsTable(
-            long number, Facts facts, boolean verified, DB db, BTreeMap<byte[], byte[]> cells, BlockedBloomFilter filter) {
+            long number,
+            Facts facts,
+            boolean verified,
+            DB db,
+            BTreeMap<byte[], byte[]> cells,
+            BlockedBloomFilter filter) {
         this.number = number;
         this.facts = facts;
         this.verified = verified;

@@ -109,5 +109,4 @@ record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
                 readCaches(in));
         return new SsTableMetadata(facts, BlockedBloomFilter.read(in));
     }
-
 }

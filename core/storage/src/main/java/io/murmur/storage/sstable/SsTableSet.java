@@ -182,7 +182,8 @@ public final class SsTableSet {
      *
      * @param wanted leaves out other slots of the range
      */
-    public Page scan(int firstSlot, int lastSlot, IntPredicate wanted, @Nullable Key after, int limit) throws IOException {
+    public Page scan(int firstSlot, int lastSlot, IntPredicate wanted, @Nullable Key after, int limit)
+            throws IOException {
         byte[] from = after == null || after.slot() < firstSlot ? SsTableKey.startOf(firstSlot) : SsTableKey.of(after);
         List<SsTable> acquired = new ArrayList<>();
         try {

@@ -207,11 +207,12 @@ final class Metrics implements Pages {
         Latencies all = new Latencies();
         samples.forEach(sample -> all.add(sample.latencies()));
         List<HistogramDataPointSnapshot> durations = new ArrayList<>();
-        all.histograms().forEach((operation, histogram) -> durations.add(Scrape.durations(
-                Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
-                Latencies.boundsMicros(),
-                histogram.buckets(),
-                histogram.sumNanos())));
+        all.histograms()
+                .forEach((operation, histogram) -> durations.add(Scrape.durations(
+                        Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
+                        Latencies.boundsMicros(),
+                        histogram.buckets(),
+                        histogram.sumNanos())));
         page.histogram(
                 "murmur_request_duration_seconds",
                 "How long calls took at their coordinator; of those answered at once one in 16 is timed.",
@@ -396,19 +397,11 @@ final class Metrics implements Pages {
         page.counter("murmur_cache_hits_total", "Keys read and found, by cache.", "cache", all, CacheUse::hits);
         page.counter("murmur_cache_misses_total", "Keys read and not found.", "cache", all, CacheUse::misses);
         page.counter(
-                "murmur_cache_expired_total",
-                "Misses that met an expired value.",
-                "cache",
-                all,
-                CacheUse::expired);
+                "murmur_cache_expired_total", "Misses that met an expired value.", "cache", all, CacheUse::expired);
         Map<String, CacheUse> bounded = new TreeMap<>(all);
         bounded.keySet().removeIf(name -> !isBounded(name));
         page.gauge(
-                "murmur_cache_entries",
-                "Values held, of caches with a budget.",
-                "cache",
-                bounded,
-                CacheUse::entries);
+                "murmur_cache_entries", "Values held, of caches with a budget.", "cache", bounded, CacheUse::entries);
         page.gauge("murmur_cache_bytes", "Bytes of those, as a budget counts.", "cache", bounded, CacheUse::bytes);
         page.counter("murmur_cache_evicted_total", "Values evicted, about.", "cache", bounded, CacheUse::evicted);
         page.gauge(
@@ -463,7 +456,10 @@ final class Metrics implements Pages {
                 "murmur_log_sync_duration_seconds",
                 "How long fsyncs of the commit log took.",
                 List.of(Scrape.durations(
-                        Labels.EMPTY, Durations.boundsMicros(), store.logSyncs().buckets(), store.logSyncs().sumNanos())));
+                        Labels.EMPTY,
+                        Durations.boundsMicros(),
+                        store.logSyncs().buckets(),
+                        store.logSyncs().sumNanos())));
         page.gauge("murmur_log_segments", "Segments of the commit log.", store.logSegments());
         page.counter("murmur_row_cache_hits_total", "Reads answered by the row cache.", store.rowCacheHits());
         page.counter("murmur_memtable_hits_total", "Reads answered by memtables.", store.memtableHits());
@@ -475,8 +471,7 @@ final class Metrics implements Pages {
                 "murmur_store_purged_cells_total",
                 "Deleted and expired cells that merges have dropped for good.",
                 store.purged());
-        page.counter(
-                "murmur_sstable_faults_total", "Damaged tables and failed reads of them.", store.sstableFaults());
+        page.counter("murmur_sstable_faults_total", "Damaged tables and failed reads of them.", store.sstableFaults());
         page.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes());
         page.gauge("murmur_sstables", "Tables.", store.tables());
         page.gauge("murmur_sstable_bytes", "Bytes in tables.", store.tableBytes());

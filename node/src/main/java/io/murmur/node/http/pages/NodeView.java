@@ -50,7 +50,8 @@ public interface NodeView {
     ReplicaStore store();
 
     /** Returns the current ring, or null if the cluster has not formed yet. */
-    @Nullable Ring ringIfFormed();
+    @Nullable
+    Ring ringIfFormed();
 
     /** Returns the current cache definitions. */
     Caches caches();
@@ -83,7 +84,8 @@ public interface NodeView {
     int httpPort();
 
     /** Returns the server for Redis clients, or null if it is disabled. */
-    @Nullable RespServer respServer();
+    @Nullable
+    RespServer respServer();
 
     /** Returns the bound port for Redis clients, or 0 if that server is disabled. */
     int respPort();

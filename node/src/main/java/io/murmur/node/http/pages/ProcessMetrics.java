@@ -70,12 +70,17 @@ final class ProcessMetrics {
         page.gauge("jvm_memory_used_bytes", "Memory in use.", "area", areas, MemoryUsage::getUsed);
         page.gauge("jvm_memory_committed_bytes", "Memory that the JVM has.", "area", areas, MemoryUsage::getCommitted);
         page.gauge(
-                "jvm_memory_max_bytes", "Memory that it may have; -1 for no bound.", "area", areas, MemoryUsage::getMax);
+                "jvm_memory_max_bytes",
+                "Memory that it may have; -1 for no bound.",
+                "area",
+                areas,
+                MemoryUsage::getMax);
         page.gauge(
                 "jvm_buffer_pool_used_bytes",
                 "Memory of buffers outside of the heap.",
                 "pool",
-                Maps.uniqueIndex(ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class), BufferPoolMXBean::getName),
+                Maps.uniqueIndex(
+                        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class), BufferPoolMXBean::getName),
                 BufferPoolMXBean::getMemoryUsed);
         page.summary(
                 "jvm_gc_collection_seconds",

@@ -105,7 +105,8 @@ final class Scrape {
 
     /** Adds a histogram whose samples were created by {@link #durations}. */
     void histogram(String name, String help, List<HistogramDataPointSnapshot> samples) {
-        HistogramSnapshot.Builder histogram = HistogramSnapshot.builder().name(name).help(help);
+        HistogramSnapshot.Builder histogram =
+                HistogramSnapshot.builder().name(name).help(help);
         samples.forEach(histogram::dataPoint);
         metrics.metricSnapshot(histogram.build());
     }

@@ -96,7 +96,11 @@ class BackupCreateCommandTest {
             case "caches" -> "{'caches': [{'name': 'default', 'replicas': 3}]}";
             // The ring changes while the snapshots are made.
             case "ring" ->
-                requests.contains("a snapshots") ? "{'owners': [['d', 'e', 'f']]}" : needsAAndC ? "{'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}" : "{'owners': [['a', 'b', 'c']]}";
+                requests.contains("a snapshots")
+                        ? "{'owners': [['d', 'e', 'f']]}"
+                        : needsAAndC
+                                ? "{'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
+                                : "{'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" -> "{'id': '1', 'files': [" + file("1.mapdb") + ", " + file("1.facts") + "]}";
             case "1.mapdb", "1.facts" ->
                 !exchange.getRequestURI().getQuery().equals("from=0")

@@ -381,19 +381,19 @@ public final class ClusterKeyspace implements Keyspace {
             return;
         }
         data.changeAll(
-                        all,
-                        call.nanos(),
-                        writeDeadline(call),
-                        change,
-                        call.session().loop(),
-                        outcome -> call.goOn(() -> {
-                            if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done
-                                    && done.answer().thrown() == null) {
-                                call.changed();
-                                all.forEach(key -> note(call, key, done));
-                            }
-                            tell(call, outcome, told);
-                        }));
+                all,
+                call.nanos(),
+                writeDeadline(call),
+                change,
+                call.session().loop(),
+                outcome -> call.goOn(() -> {
+                    if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done
+                            && done.answer().thrown() == null) {
+                        call.changed();
+                        all.forEach(key -> note(call, key, done));
+                    }
+                    tell(call, outcome, told);
+                }));
     }
 
     private static <R> void tell(CommandCall call, CasOutcome<R> outcome, Consumer<R> then) {

@@ -107,7 +107,8 @@ public final class Channels {
         for (String pattern : subscriptions.names(Kind.PATTERN)) {
             if (matches(pattern, message)) {
                 Reply name = new Reply.Bulk(pattern.getBytes(ISO_8859_1));
-                session.line().push(new Reply.Push(List.of(Reply.bulk(Kind.PATTERN.message()), name, channel, content)));
+                session.line()
+                        .push(new Reply.Push(List.of(Reply.bulk(Kind.PATTERN.message()), name, channel, content)));
             }
         }
     }

@@ -75,7 +75,8 @@ public final class KeyTracking implements ChangeBackend.Listener, Tracking.Table
     private record Notice(Key key, @Nullable Version version) {}
 
     /** @param cacheOf the cache that a session's key is in */
-    public KeyTracking(ChangeBackend tracker, Clients clients, BiFunction<ClientSession, byte[], CacheSettings> cacheOf) {
+    public KeyTracking(
+            ChangeBackend tracker, Clients clients, BiFunction<ClientSession, byte[], CacheSettings> cacheOf) {
         this.tracker = tracker;
         this.clients = clients;
         this.cacheOf = cacheOf;

@@ -1,6 +1,5 @@
 package io.murmur.redis.session;
 
-
 /** The staging area of a transaction or a script: its changes take effect together, or not at all. */
 public interface StagingArea {
 

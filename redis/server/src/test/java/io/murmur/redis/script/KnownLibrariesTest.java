@@ -76,7 +76,8 @@ final class KnownLibrariesTest {
     private static long countSteppingBack(List<Call> calls) {
         NavigableMap<Long, Long> newestByEnd = new TreeMap<>();
         long newest = Long.MIN_VALUE;
-        for (Call call : calls.stream().sorted(Comparator.comparingLong(Call::toNanos)).toList()) {
+        for (Call call :
+                calls.stream().sorted(Comparator.comparingLong(Call::toNanos)).toList()) {
             newest = Math.max(newest, call.edition());
             newestByEnd.put(call.toNanos(), newest);
         }

@@ -176,8 +176,13 @@ class RespConnectionTest {
 
     private static Security openSecurity(Path folder) throws Exception {
         CertificateBuilder certificates = new CertificateBuilder().ecp256();
-        X509Bundle root = certificates.copy().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
-        X509Bundle own = certificates.subject("CN=a").addSanIpAddress("127.0.0.1").buildIssuedBy(root);
+        X509Bundle root = certificates
+                .copy()
+                .subject("CN=ca")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        X509Bundle own =
+                certificates.subject("CN=a").addSanIpAddress("127.0.0.1").buildIssuedBy(root);
         Path trust = Files.writeString(folder.resolve("ca.pem"), root.getCertificatePEM());
         String password = SecretHash.OfPassword.make("secret", 1000).text();
         String users = "- name: alice\n  password: " + password + "\n  rights: { \"*\": [read, write] }\n";

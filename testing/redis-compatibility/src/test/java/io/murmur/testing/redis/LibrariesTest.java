@@ -462,8 +462,7 @@ class LibrariesTest {
                 .build()
                 .builder()
                 .build("bucket-lettuce".getBytes(StandardCharsets.UTF_8), () -> BUCKET);
-        assertThat(countGranted("bucket-lettuce", () -> bucket.tryConsume(1)))
-                .isEqualTo(LIMIT);
+        assertThat(countGranted("bucket-lettuce", () -> bucket.tryConsume(1))).isEqualTo(LIMIT);
     }
 
     @Test
@@ -472,7 +471,6 @@ class LibrariesTest {
                 .build()
                 .builder()
                 .build("bucket-jedis".getBytes(StandardCharsets.UTF_8), () -> BUCKET);
-        assertThat(countGranted("bucket-jedis", () -> bucket.tryConsume(1)))
-                .isEqualTo(LIMIT);
+        assertThat(countGranted("bucket-jedis", () -> bucket.tryConsume(1))).isEqualTo(LIMIT);
     }
 }

@@ -68,7 +68,8 @@ class CrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void nobodyIsConvictedWronglyInAQuarterOfAnHourOfLossAndPauses(long seed) {
-        GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(40).withLoss(0.05).withPauses(2000, 60));
+        GossipCrowd crowd =
+                acquainted(seed, CrowdConditions.calm(40).withLoss(0.05).withPauses(2000, 60));
         long before = crowd.falseConvictions();
 
         crowd.run(Duration.ofMinutes(15));
@@ -179,7 +180,8 @@ class CrowdTest {
     void equalSeedsAreEqualRuns() {
         long[] bytes = new long[2];
         for (int i = 0; i < 2; i++) {
-            GossipCrowd crowd = acquainted(1, CrowdConditions.calm(30).withLoss(0.05).withPauses(2000, 20));
+            GossipCrowd crowd =
+                    acquainted(1, CrowdConditions.calm(30).withLoss(0.05).withPauses(2000, 20));
             crowd.run(Duration.ofMinutes(2));
             bytes[i] = crowd.bytes();
         }

@@ -36,7 +36,8 @@ class LargeCrowdTest {
     }
 
     private static long falseConvictionsInOneHour(long seed) {
-        GossipCrowd crowd = new GossipCrowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
+        GossipCrowd crowd =
+                new GossipCrowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
         crowd.startAll();
         crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
         crowd.run(Duration.ofMinutes(1));

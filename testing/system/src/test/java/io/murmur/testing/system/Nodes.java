@@ -90,7 +90,8 @@ final class Nodes implements AutoCloseable {
 
     /** Returns the node that Sentinel clients send their commands to. */
     int sentinelMaster() {
-        try (RedisClient redis = RedisClient.create("redis://" + redisAddresses().getFirst());
+        try (RedisClient redis =
+                        RedisClient.create("redis://" + redisAddresses().getFirst());
                 var sentinel = redis.connectSentinel()) {
             var master = (InetSocketAddress) sentinel.sync().getMasterAddrByName(SENTINEL_MASTER);
             return master.getPort() - cluster.respPort(0);

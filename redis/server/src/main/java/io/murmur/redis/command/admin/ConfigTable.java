@@ -61,7 +61,8 @@ final class ConfigTable {
         table.put("min-replicas-to-write", "0");
         table.put(EVENTS, KeyEvent.letters(cache.events()));
         table.put("port", Integer.toString(facts.respPort()));
-        table.put("proto-max-bulk-len", Integer.toString(facts.profile().limits().maxValueBytes()));
+        table.put(
+                "proto-max-bulk-len", Integer.toString(facts.profile().limits().maxValueBytes()));
         table.put("replica-read-only", "no");
         table.put("requirepass", "");
         table.put("save", "");

@@ -34,7 +34,8 @@ public final class ConnectionCommands implements CommandGroup {
     private final @Nullable Security security;
 
     /** @param security null where whoever comes may do anything */
-    public ConnectionCommands(Caches caches, @Nullable Security security, Supplier<Channels> channels, Supplier<Statistics> statistics) {
+    public ConnectionCommands(
+            Caches caches, @Nullable Security security, Supplier<Channels> channels, Supplier<Statistics> statistics) {
         this.channels = channels;
         this.statistics = statistics;
         this.caches = caches;

@@ -135,13 +135,7 @@ public final class StringCommands implements CommandGroup {
                         "7.0.0",
                         "Returns the longest common subsequence of two keys' values.",
                         this::commonSubsequence),
-                Command.reading(
-                                "digest",
-                                2,
-                                one,
-                                "8.4.0",
-                                "Returns the XXH3 digest of a string.",
-                                this::digest)
+                Command.reading("digest", 2, one, "8.4.0", "Returns the XXH3 digest of a string.", this::digest)
                         .with(Flag.FAST),
                 Command.changing(
                                 "delex",
