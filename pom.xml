@@ -133,7 +133,7 @@
     <xz.version>1.12</xz.version>
 
     <!-- Error Prone's own errors, its warnings (by -Werror), and NullAway. Off: what is a matter of taste. -->
-    <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:AnnotateFormatMethod:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.checks>
+    <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:IfChainToSwitch:OFF -Xep:NonApiType:OFF -Xep:AnnotateFormatMethod:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.checks>
 
     <!-- The modules that applications compile against set this to false. -->
     <doclint.skip>true</doclint.skip>
@@ -691,6 +691,7 @@
           <version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
+            <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>
           </configuration>
         </plugin>
