@@ -36,7 +36,7 @@ class AnyHintsTest {
     @Test
     @Tag("soak")
     void whatWasKeptArrivesWhateverHappensUnderManySeeds() {
-        for (long seed = 1_000; seed < 2_000; seed++) {
+        for (long seed = 1_000; seed < 4_000; seed++) {
             new Run(seed, Duration.ofSeconds(1)).live(new Sum());
         }
     }

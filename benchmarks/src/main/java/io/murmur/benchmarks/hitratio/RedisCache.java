@@ -17,13 +17,11 @@ final class RedisCache implements AutoCloseable {
     /** Calls at once where order does not matter: few, because their bytes count against the bound while they wait. */
     private static final int PIPELINE = 16;
 
-    private final Requests requests;
     private final RedisProcesses server;
     private final Jedis redis;
     private final long emptyBytes;
 
     private RedisCache(Requests requests, Path folder, int port) throws IOException, InterruptedException {
-        this.requests = requests;
         this.server = RedisProcesses.one(folder, port, RedisProcesses.Appending.NO);
         this.redis = new Jedis("127.0.0.1", port);
         redis.configSet("maxmemory-policy", "allkeys-lfu");

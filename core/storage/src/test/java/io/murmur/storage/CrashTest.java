@@ -20,7 +20,7 @@ class CrashTest {
     @Test
     @Tag("soak")
     void whatWasAcknowledgedOrSeenSurvivesAnyCrashUnderManySeeds() throws IOException {
-        live(1_000, 400);
+        live(1_000, 1_000);
     }
 
     @Test
@@ -31,7 +31,7 @@ class CrashTest {
     @Test
     @Tag("soak")
     void nothingThatWasDeletedReturnsUnderManySeeds() throws IOException {
-        forget(1_000, 80);
+        forget(1_000, 300);
     }
 
     private static void forget(long first, int seeds) throws IOException {

@@ -42,7 +42,7 @@ class KillTest {
     @Test
     @Tag("soak")
     void losesNoAcknowledgedWriteInManyKills() throws Exception {
-        killRepeatedly(60);
+        killRepeatedly(100);
     }
 
     private void killRepeatedly(int kills) throws Exception {

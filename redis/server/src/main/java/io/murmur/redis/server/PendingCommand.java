@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** A command in a connection's pipeline, and its reply once there is one. Confined to the connection's event loop. */
 final class PendingCommand implements Consumer<Reply> {
 
-    private static final Runnable NO_TASK = () -> {};
-
     private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
     private final long beganNanos;
@@ -37,7 +35,7 @@ final class PendingCommand implements Consumer<Reply> {
         this.beganNanos = beganNanos;
         this.roomBytes = resolved == null ? 0 : resolved.request().longBytes();
         this.onReply = onReply;
-        this.task = NO_TASK;
+        this.task = () -> {};
     }
 
     /** Creates a pipeline entry that is not a command: it runs {@code task} after all earlier replies. */

@@ -18,11 +18,11 @@ class LargeCrowdTest {
 
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    /** Two hours of 100 nodes, as two halves of different seeds on as many threads as there are. */
+    /** Twelve hours of 100 nodes, as two halves of different seeds on as many threads as there are. */
     @Test
-    void nobodyIsConvictedWronglyInTwoHoursOfOnePercentLossAndPausesOfTwoSeconds() throws Exception {
+    void nobodyIsConvictedWronglyInTwelveHoursOfOnePercentLossAndPausesOfTwoSeconds() throws Exception {
         List<Callable<Long>> halves = LongStream.rangeClosed(1, 2)
-                .mapToObj(seed -> (Callable<Long>) () -> falseConvictionsInOneHour(seed))
+                .mapToObj(seed -> (Callable<Long>) () -> falseConvictionsInSixHours(seed))
                 .toList();
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
@@ -35,14 +35,14 @@ class LargeCrowdTest {
         }
     }
 
-    private static long falseConvictionsInOneHour(long seed) {
+    private static long falseConvictionsInSixHours(long seed) {
         GossipCrowd crowd =
                 new GossipCrowd(seed, CrowdConditions.calm(100).withLoss(0.01).withPauses(2000, 60));
         crowd.startAll();
         crowd.secondsUntil(crowd::allAreAliveToAll, LONG);
         crowd.run(Duration.ofMinutes(1));
         long before = crowd.falseConvictions();
-        crowd.run(Duration.ofHours(1));
+        crowd.run(Duration.ofHours(6));
         return crowd.falseConvictions() - before;
     }
 
