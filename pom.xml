@@ -741,6 +741,18 @@
 
   <profiles>
     <profile>
+      <!-- A test that is selected by name runs even if it is tagged, except for its long repetitions. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <groups>!soak</groups>
+      </properties>
+    </profile>
+    <profile>
       <!-- When Maven runs on an older JDK, finds an installed JDK of 21 or newer to compile and test with. -->
       <id>find-jdk</id>
       <activation>

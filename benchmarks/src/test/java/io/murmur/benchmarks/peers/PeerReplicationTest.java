@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is said of the peers is true of them. By <code>mvn -Ppeers verify -pl benchmarks -am</code>, once that profile was built. */
+/** What is said of the peers is true of them. By <code>mvn -Ppeers verify -Dgroups=peers -pl benchmarks -am</code>, once that profile was built. */
 @Tag("peers")
 class PeerReplicationTest {
 
