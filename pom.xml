@@ -144,8 +144,6 @@
     <test.jvmArgs/>
     <!-- Tests, and the nodes that they start, end before the optimizing JIT has paid off. -Dtest.jit= runs them with it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
-    <!-- The number of JVMs that share the test classes of one module. -->
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencyManagement>
@@ -673,7 +671,6 @@
           <configuration>
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.jvmArgs}</argLine>
             <enableAssertions>true</enableAssertions>
-            <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>

@@ -15,8 +15,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- These tests use fixed ports. -->
-    <test.forks>1</test.forks>
     <!-- The client of the tests is not on the containers' networks: it finds their names in a file, and asks again each time. -->
     <test.jvmArgs>-Djdk.net.hosts.file=${project.build.directory}/hosts -Dsun.net.inetaddr.ttl=0 -Dsun.net.inetaddr.negative.ttl=0</test.jvmArgs>
   </properties>

@@ -14,6 +14,11 @@
   <name>${project.artifactId}</name>
   <description>The process</description>
 
+  <properties>
+    <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>

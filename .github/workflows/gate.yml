@@ -33,8 +33,8 @@ jobs:
       matrix:
         stage: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["soak", "soak-redis", "soak-kafka", "soak-docker", "peers"]'
-          || '["lint", "tests", "demo", "slow", "browser", "redis-clients", "redis-suite", "kafka", "docker"]') }}
+          && '["soak", "soak-simulator", "soak-redis", "soak-kafka", "soak-docker", "peers"]'
+          || '["lint", "tests", "tck", "demo", "simulator", "slow", "browser", "redis-clients", "redis-suite", "kafka", "docker"]') }}
     steps:
       - name: Install Git
         run: |

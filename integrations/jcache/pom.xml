@@ -20,8 +20,6 @@
     <!-- What applications run; the nodes and the tests run newer ones. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
-    <!-- JCache's tests use ports that they have chosen. -->
-    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
@@ -111,28 +109,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <dependenciesToScan>
-            <dependency>javax.cache:cache-tests:*:tests</dependency>
-          </dependenciesToScan>
-          <includes>
-            <include>**/*Test.java</include>
-            <include>**/*Test1.java</include>
-          </includes>
-          <!-- Annotations are the business of who calls a cache: Spring, CDI. -->
-          <excludes>
-            <exclude>**/annotation/*</exclude>
-          </excludes>
-          <systemPropertyVariables>
-            <javax.cache.CacheManager>io.murmur.jcache.JCacheManager</javax.cache.CacheManager>
-            <javax.cache.Cache>io.murmur.jcache.JCache</javax.cache.Cache>
-            <javax.cache.Cache.Entry>io.murmur.jcache.JCacheEntry</javax.cache.Cache.Entry>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -144,4 +120,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Runs the JCache TCK instead of this module's own tests. -->
+      <id>tck</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <dependenciesToScan>
+                <dependency>javax.cache:cache-tests:*:tests</dependency>
+              </dependenciesToScan>
+              <includes>
+                <include>org/jsr107/**/*Test.java</include>
+                <include>org/jsr107/**/*Test1.java</include>
+                <include>javax/cache/**/*Test.java</include>
+                <include>javax/cache/**/*Test1.java</include>
+              </includes>
+              <!-- Annotations are the business of who calls a cache: Spring, CDI. -->
+              <excludes>
+                <exclude>**/annotation/*</exclude>
+              </excludes>
+              <systemPropertyVariables>
+                <javax.cache.CacheManager>io.murmur.jcache.JCacheManager</javax.cache.CacheManager>
+                <javax.cache.Cache>io.murmur.jcache.JCache</javax.cache.Cache>
+                <javax.cache.Cache.Entry>io.murmur.jcache.JCacheEntry</javax.cache.Cache.Entry>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,7 +16,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

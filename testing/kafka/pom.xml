@@ -16,8 +16,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- These tests use fixed ports. -->
-    <test.forks>1</test.forks>
     <!-- Kafka and Debezium do not agree on the versions of their libraries. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

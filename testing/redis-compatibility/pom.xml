@@ -16,8 +16,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- These tests use fixed ports. -->
-    <test.forks>1</test.forks>
 
     <!-- Each its newest; Bucket4j's modules are not released together. -->
     <bucket4j-jedis.version>8.17.0</bucket4j-jedis.version>

@@ -16,6 +16,7 @@ import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.cli.Main;
 import io.murmur.quorum.replica.DecisionPause;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpResponse;
@@ -367,8 +368,10 @@ class BackupTest {
 
     @Test
     void theKeysOfARedisAreTakenOver() throws Exception {
-        Path dump = Path.of(Objects.requireNonNull(getClass().getResource("/redis-7.0.15.rdb"))
-                .toURI());
+        Path dump = folder.resolve("redis.rdb");
+        try (InputStream sample = Objects.requireNonNull(getClass().getResourceAsStream("/redis-7.0.15.rdb"))) {
+            Files.copy(sample, dump);
+        }
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             assertThat(type(cluster.node("a"), "import", dump.toString()))

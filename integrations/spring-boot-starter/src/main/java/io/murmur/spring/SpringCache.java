@@ -212,7 +212,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
         Object held = nearHit(key);
         return held != null
                 ? CompletableFuture.completedFuture(toValueWrapper(held))
-                : CompletableFuture.supplyAsync(() -> get(key), threads.calls);
+                : CompletableFuture.supplyAsync(() -> get(key), threads.calls());
     }
 
     @Override
@@ -232,7 +232,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
                                 : new CompletionException(e.getCause());
                     }
                 },
-                threads.calls);
+                threads.calls());
     }
 
     /** Returns what the near cache holds, and counts the hit; null when the cluster has to be asked. Never waits. */

@@ -12,8 +12,7 @@ final class SpringThreads implements AutoCloseable {
 
     private static final int PAUSE_MILLIS = 500;
 
-    /** Runs the calls that return a future; once it is closed, their callers do. It has no bound: a cached method may wait for another one, and a full pool would deadlock. */
-    final ExecutorService calls = new ThreadPoolExecutor(
+    private final ExecutorService calls = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             1,
@@ -40,6 +39,14 @@ final class SpringThreads implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         };
+    }
+
+    /**
+     * Returns the executor for calls that return a future. After {@link #close} it runs them on the caller's thread. It
+     * is unbounded, because a cached method may wait for another one, which would deadlock a full pool.
+     */
+    ExecutorService calls() {
+        return calls;
     }
 
     /** Lets the calls end that are under way, and tries nothing again. */

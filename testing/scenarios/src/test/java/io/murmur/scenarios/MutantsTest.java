@@ -57,6 +57,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
+    @Tag("slow")
     void mutantIsKilled(PlantedBug mutant) {
         if (fails(mutant.applied(), storedSeed(mutant))) {
             return;

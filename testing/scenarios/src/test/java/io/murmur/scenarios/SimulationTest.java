@@ -15,13 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the production engine through every scenario of the simulator, and verifies that no invariant is violated.
- * Each scenario's seeds are divided among the regular tests, the gate ({@code slow}) and the nightly run
- * ({@code soak}).
+ * The regular tests run the first seed of each scenario, the gate ({@code slow}) some more, and the nightly run
+ * ({@code soak}) the rest. Every fourth seed runs twice, to check determinism.
  */
 class SimulationTest {
-
-    /** Includes seed 4, which runs twice to check determinism, and seed 5, in which several scenarios change the ring. */
-    private static final int REGULAR_SEEDS = 5;
 
     /**
      * A scenario and its numbers of seeds.
@@ -60,14 +57,14 @@ class SimulationTest {
     @ParameterizedTest
     @MethodSource("runs")
     void invariantsHold(Run run) {
-        assertPasses(run, 1, REGULAR_SEEDS);
+        assertPasses(run, 1, 1);
     }
 
     @ParameterizedTest
     @MethodSource("runs")
     @Tag("slow")
     void invariantsHoldForMoreSeeds(Run run) {
-        assertPasses(run, REGULAR_SEEDS + 1, run.lastGateSeed());
+        assertPasses(run, 2, run.lastGateSeed());
     }
 
     @ParameterizedTest
