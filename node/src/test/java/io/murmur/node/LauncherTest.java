@@ -18,6 +18,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code ./murmur} in a copy of the source tree whose build is two small JARs that say which build they are of: whatever has become of them
  * since the JVM was trained, what runs is what they hold.
  */
+@Tag("slow")
 final class LauncherTest {
 
     private static final String JAR = "murmur-node-0.1.0-SNAPSHOT.jar";

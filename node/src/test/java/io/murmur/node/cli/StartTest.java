@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -223,6 +224,7 @@ class StartTest {
     }
 
     @Test
+    @Tag("slow")
     void sigtermStopsARealProcessWithTheExitCodeOfTheSignal() throws Exception {
         TestCluster addresses = new TestCluster(folder, List.of("a"), Map.of());
         Process process = new ProcessBuilder(
