@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -167,7 +168,8 @@ class AuthenticatorTest {
         for (int i = 0; i < 2 * Authenticator.MAX_WRONG; i++) {
             many.add(new User("user" + i, SecretHash.OfPassword.make("secret" + i, 1000), ALL));
         }
-        users = Users.of(many);
+        // occupy() logs in as Alice. An unknown user would be checked against a full-strength hash, which is slow.
+        users = Users.of(Stream.concat(many.stream(), Stream.of(ALICE)).toList());
         CountDownLatch occupied = occupy();
 
         for (int i = 0; i < many.size(); i++) {

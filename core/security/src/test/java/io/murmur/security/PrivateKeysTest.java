@@ -26,8 +26,12 @@ class PrivateKeysTest {
     @ValueSource(strings = {"EC", "RSA", "Ed25519"})
     void readsKeyThatFollowsACertificate(String algorithm, @TempDir Path folder)
             throws GeneralSecurityException, IOException {
-        PrivateKey key =
-                KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        if (algorithm.equals("RSA")) {
+            // Generating a key of the default size takes seconds, and the encoding is the same.
+            generator.initialize(1024);
+        }
+        PrivateKey key = generator.generateKeyPair().getPrivate();
         String pem = block("PRIVATE KEY", Base64.getMimeEncoder().encodeToString(key.getEncoded()));
         Path file = Files.writeString(folder.resolve("a.key"), "A comment\n" + block("CERTIFICATE", "AAAA") + pem);
 

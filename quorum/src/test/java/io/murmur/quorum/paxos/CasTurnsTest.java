@@ -31,8 +31,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,8 +46,8 @@ class CasTurnsTest {
 
     private record Due(long atNanos, long order, Runnable task) {}
 
-    private final PriorityQueue<Due> queue =
-            new PriorityQueue<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::order));
+    private final TreeSet<Due> queue =
+            new TreeSet<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::order));
     private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
     private final Ring ring = Layouts.ring(3);
     private long nanos = 5_000_000_000L;
@@ -214,7 +214,7 @@ class CasTurnsTest {
             }
         }
         for (long end = nanos + RUN_NANOS; nanos < end; ) {
-            Due due = queue.remove();
+            Due due = queue.removeFirst();
             nanos = due.atNanos();
             due.task().run();
         }

@@ -40,8 +40,8 @@ class SortedRecordsTest {
             expected.put(key, cell);
         }
 
-        assertThat(keys(sorted.all())).containsExactlyElementsOf(expected.keySet());
-        assertThat(keys(sorted.all())).containsExactlyElementsOf(expected.keySet());
+        assertThat(keys(sorted.all())).isEqualTo(List.copyOf(expected.keySet()));
+        assertThat(keys(sorted.all())).isEqualTo(List.copyOf(expected.keySet()));
         expected.forEach((key, cell) -> {
             Object found = sorted.seek(key);
             assertThat(found).isNotNull();
@@ -50,7 +50,7 @@ class SortedRecordsTest {
         for (int i = 0; i < 200; i++) {
             Key key = anyKey(random, keys);
             assertThat(keys(sorted.behind(key)))
-                    .containsExactlyElementsOf(expected.tailMap(key, false).keySet());
+                    .isEqualTo(List.copyOf(expected.tailMap(key, false).keySet()));
         }
     }
 
@@ -65,7 +65,7 @@ class SortedRecordsTest {
                 }
             }
             insert(full, expected, place);
-            assertThat(keys(full.all())).containsExactlyElementsOf(expected.keySet());
+            assertThat(keys(full.all())).isEqualTo(List.copyOf(expected.keySet()));
         }
     }
 
