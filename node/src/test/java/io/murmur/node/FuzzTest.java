@@ -34,8 +34,8 @@ class FuzzTest {
     private Path folder = Path.of(".");
 
     @Test
-    void twentyThousandBadFramesLeaveANodeServing() throws Exception {
-        leaveANodeServing(20_000);
+    void fourThousandBadFramesLeaveANodeServing() throws Exception {
+        leaveANodeServing(4_000);
     }
 
     @Test

@@ -23,7 +23,7 @@ class RingSimulationTest {
 
     @Test
     void everyEpochHasOneRingOneStepFromTheLastAndChangesEnd() {
-        assertNoViolations(1, 30);
+        assertNoViolations(1, 10);
         long epochs = 0;
         for (long seed = 1; seed <= 10; seed++) {
             epochs += RingScenario.epochs(seed);
@@ -34,7 +34,7 @@ class RingSimulationTest {
     @Test
     @Tag("soak")
     void keepsInvariantsUnderManySeeds() {
-        assertNoViolations(31, 240);
+        assertNoViolations(11, 240);
     }
 
     private static void assertNoViolations(long firstSeed, long lastSeed) {

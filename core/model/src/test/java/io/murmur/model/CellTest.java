@@ -10,6 +10,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +34,12 @@ class CellTest {
                 Tuple.of(4, Combinators.combine(versions, expiries, values).as(Live::new)));
     }
 
-    @Property(seed = "1", tries = 20_000)
+    @Property(seed = "1", tries = 4_000)
     void joinIsCommutative(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
         assertThat(Cell.merge(a, b)).isEqualTo(Cell.merge(b, a));
     }
 
-    @Property(seed = "2", tries = 20_000)
+    @Property(seed = "2", tries = 4_000)
     void joinIsAssociative(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
         assertThat(Cell.merge(Cell.merge(a, b), c)).isEqualTo(Cell.merge(a, Cell.merge(b, c)));
     }
@@ -59,15 +60,24 @@ class CellTest {
         assertThat(Cell.merge(null, null)).isNull();
     }
 
-    @Property(seed = "5", tries = 20_000)
+    @Property(seed = "5", tries = 4_000)
     void theOrderIsTotal(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
         assertThat(Integer.signum(Cell.compare(a, b))).isEqualTo(-Integer.signum(Cell.compare(b, a)));
         assertThat(Cell.compare(a, b) == 0).isEqualTo(a.equals(b));
     }
 
-    @Property(seed = "6", tries = 20_000)
+    @Property(seed = "6", tries = 4_000)
     void digestsAreEqualExactlyWhenCellsAre(@ForAll("cells") Cell a, @ForAll("cells") Cell b) {
         assertThat(Digest.of(a).equals(Digest.of(b))).isEqualTo(a.equals(b));
+    }
+
+    @Property(seed = "8", tries = 20_000)
+    @Tag("soak")
+    void lawsHoldForManyCells(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
+        joinIsCommutative(a, b);
+        joinIsAssociative(a, b, c);
+        theOrderIsTotal(a, b);
+        digestsAreEqualExactlyWhenCellsAre(a, b);
     }
 
     @Property(seed = "7")

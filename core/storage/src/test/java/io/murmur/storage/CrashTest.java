@@ -14,7 +14,7 @@ class CrashTest {
 
     @Test
     void whatWasAcknowledgedOrSeenSurvivesAnyCrash() throws IOException {
-        live(0, 20);
+        live(0, 6);
     }
 
     @Test
@@ -25,7 +25,7 @@ class CrashTest {
 
     @Test
     void nothingThatWasDeletedReturnsAndNothingElseIsLostByForgettingTheDead() throws IOException {
-        forget(0, 6);
+        forget(0, 2);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A damaged file makes the store refuse the slots it may have held, and no others, until they are rebuilt (invariant 8). */
@@ -352,9 +353,19 @@ class DamageTest {
     /** Whatever the order of reading, finding, setting aside and answering: all there was, or refused. */
     @Test
     void aReadOrAScanUnderWayWhenATableIsSetAsideAnswersAllThereWasOrIsRefused() throws IOException {
+        assertReadsAreCompleteOrRefused(8);
+    }
+
+    @Test
+    @Tag("soak")
+    void readsDuringQuarantineAreCompleteOrRefusedUnderManySeeds() throws IOException {
+        assertReadsAreCompleteOrRefused(40);
+    }
+
+    private void assertReadsAreCompleteOrRefused(int seeds) throws IOException {
         int refusedReads = 0;
         int refusedPages = 0;
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < seeds; seed++) {
             bench = new SeededStore(TestSettings.tiny(1), seed);
             fillAll();
             for (String table : bench.files("tables", ".mapdb")) {

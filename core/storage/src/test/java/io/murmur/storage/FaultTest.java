@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -275,7 +276,17 @@ class FaultTest {
 
     @Test
     void aManifestThatAKilledProcessDidNotSyncIsMadeDurableBeforeAnythingReliesOnIt() throws IOException {
-        for (int round = 0; round < 20; round++) {
+        assertManifestIsSyncedAfterKill(5);
+    }
+
+    @Test
+    @Tag("soak")
+    void syncsManifestOfKilledProcessInManyRounds() throws IOException {
+        assertManifestIsSyncedAfterKill(20);
+    }
+
+    private void assertManifestIsSyncedAfterKill(int rounds) throws IOException {
+        for (int round = 0; round < rounds; round++) {
             bench.fill(60, 100 + 1_000L * round);
             bench.fill(60, 500 + 1_000L * round);
             // The process dies when the manifest has its new name, before the folder is synced.

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an observer is told adds up to what scans see, at every moment. */
@@ -109,10 +110,20 @@ class ObserverTest {
 
     @Test
     void whatIsToldAddsUpToWhatAScanShowsAtThatMoment() {
+        assertNotificationsMatchScans(3_000);
+    }
+
+    @Test
+    @Tag("soak")
+    void notificationsMatchScansOverManyWrites() {
+        assertNotificationsMatchScans(6_000);
+    }
+
+    private void assertNotificationsMatchScans(int writes) {
         Mirror mirror = new Mirror();
         bench.store.observe(0, mirror);
         Random random = new Random(5);
-        for (int call = 0; call < 6_000; call++) {
+        for (int call = 0; call < writes; call++) {
             int number = random.nextInt(150);
             long moment = moment(call, random);
             Cell cell = random.nextInt(5) == 0 ? tombstone(moment << 16) : live(moment << 16, random.nextInt(60));

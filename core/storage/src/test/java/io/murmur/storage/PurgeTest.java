@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dead cells are forgotten only past their slot's purge boundary, and nothing returns from behind it (invariant 5). */
@@ -139,8 +140,18 @@ class PurgeTest {
 
     @Test
     void aPageShowsWhatWasJoinedWhileItsScanPassedOverHiddenCells() throws IOException {
+        assertPageShowsConcurrentWrite(3);
+    }
+
+    @Test
+    @Tag("soak")
+    void pageShowsConcurrentWriteAtEveryStep() throws IOException {
+        assertPageShowsConcurrentWrite(1);
+    }
+
+    private void assertPageShowsConcurrentWrite(int stride) throws IOException {
         int joinedFirst = 0;
-        for (int steps = 2; steps < 40; steps++) {
+        for (int steps = 2; steps < 40; steps += stride) {
             open();
             TreeSet<Key> keys = new TreeSet<>();
             for (int i = 0; i < MANY; i++) {
@@ -170,7 +181,7 @@ class PurgeTest {
             assertThat(((ScanOutcome.Page) pages.get(0)).entries()).isEqualTo(expected);
             joinedFirst += wasJoined.get(0) ? 1 : 0;
         }
-        assertThat(joinedFirst).isGreaterThan(10);
+        assertThat(joinedFirst).isGreaterThan(10 / stride);
     }
 
     // ---- what comes late
@@ -360,8 +371,18 @@ class PurgeTest {
     /** The older cells are in memory and in the log alone when the purge boundary is raised. */
     @Test
     void aDeletionStaysAsLongAsTheLogHoldsWhatItHides() throws IOException {
+        assertDeletionSurvivesPowerCut(7);
+    }
+
+    @Test
+    @Tag("soak")
+    void keepsDeletionAfterPowerCutAtEveryStep() throws IOException {
+        assertDeletionSurvivesPowerCut(1);
+    }
+
+    private void assertDeletionSurvivesPowerCut(int stride) throws IOException {
         long purged = 0;
-        for (int seed = 0; seed < 120; seed++) {
+        for (int seed = 0; seed < 120; seed += stride) {
             bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofSeconds(1)), seed);
             int steps = seed;
             for (int i = 0; i < 12; i++) {
@@ -418,8 +439,18 @@ class PurgeTest {
 
     @Test
     void aCompactionThatFailsIsStillDueAtTheNextFlush() throws IOException {
+        assertFailedCompactionIsRetried(3);
+    }
+
+    @Test
+    @Tag("soak")
+    void retriesCompactionThatFailsAtAnyStep() throws IOException {
+        assertFailedCompactionIsRetried(1);
+    }
+
+    private void assertFailedCompactionIsRetried(int stride) throws IOException {
         int failed = 0;
-        for (int steps = 0; steps < 40; steps++) {
+        for (int steps = 0; steps < 40; steps += stride) {
             open();
             for (int i = 0; i < 30; i++) {
                 bench.write(key(i), i < 15 ? tombstone(10) : live(10));

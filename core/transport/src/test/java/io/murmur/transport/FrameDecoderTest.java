@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,7 @@ class FrameDecoderTest {
         assertThat(channel.inboundMessages()).isEmpty();
     }
 
-    @Property(tries = 100, seed = "20261220")
+    @Property(tries = 25, seed = "20261220")
     void longFramesAreReadHoweverTheirPartsAreCutAndWhatStandsBetween(
             @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 70_000) Integer> parts,
             @ForAll @IntRange(min = 1, max = 100_000) int pieceBytes) {
@@ -144,6 +145,14 @@ class FrameDecoderTest {
         }
 
         assertThat(fresh.inboundMessages()).hasSize(smalls + 1).endsWith(codec.read(longFrame));
+    }
+
+    @Property(tries = 100, seed = "20261220")
+    @Tag("soak")
+    void readsLongFramesUnderManySplits(
+            @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 70_000) Integer> parts,
+            @ForAll @IntRange(min = 1, max = 100_000) int pieceBytes) {
+        longFramesAreReadHoweverTheirPartsAreCutAndWhatStandsBetween(parts, pieceBytes);
     }
 
     @Test

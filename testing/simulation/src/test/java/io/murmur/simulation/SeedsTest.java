@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SeedsTest {
@@ -76,8 +77,18 @@ class SeedsTest {
 
     @Test
     void scenariosExerciseAllThatTheyClaim() {
+        assertAllFaultsAreExercised(20);
+    }
+
+    @Test
+    @Tag("soak")
+    void scenariosExerciseAllFaultsUnderManySeeds() {
+        assertAllFaultsAreExercised(100);
+    }
+
+    private void assertAllFaultsAreExercised(int seeds) {
         List<Outcome> outcomes = new ArrayList<>();
-        for (int seed = 1; seed <= 100; seed++) {
+        for (int seed = 1; seed <= seeds; seed++) {
             outcomes.add(ClusterScenario.run(seed, ToyRegister.factory(Bug.NONE), Transcript.NONE));
         }
 
@@ -90,7 +101,7 @@ class SeedsTest {
         int done = outcomes.stream()
                 .mapToInt(outcome -> outcome.count("reads done") + outcome.count("writes done"))
                 .sum();
-        assertThat(done).isGreaterThan(100 * 300);
+        assertThat(done).isGreaterThan(seeds * 300);
         assertThat(outcomes).allSatisfy(outcome -> {
             assertThat(outcome.count("reads done")).isPositive();
             assertThat(outcome.count("writes done")).isPositive();

@@ -6,6 +6,7 @@ import io.murmur.simulation.ToyRegister.Bug;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,9 +20,19 @@ class ToyClusterTest {
 
     @Test
     void aRightProtocolPassesEverySeedWithEqualDigests() {
+        assertCorrectProtocolPasses(20);
+    }
+
+    @Test
+    @Tag("soak")
+    void correctProtocolPassesManySeeds() {
+        assertCorrectProtocolPasses(SEEDS);
+    }
+
+    private void assertCorrectProtocolPasses(int count) {
         Seeds seeds = Seeds.of("toy", ToyRegister.factory(Bug.NONE), out);
 
-        int failed = seeds.run(1, SEEDS);
+        int failed = seeds.run(1, count);
 
         assertThat(failed).as(printed.toString(StandardCharsets.UTF_8)).isZero();
     }

@@ -37,6 +37,7 @@ import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,7 +65,7 @@ class MessageCodecTest {
                 .isEqualTo(names(leaves(AtomicOperation.class)));
     }
 
-    @Property(seed = "1", tries = 4000)
+    @Property(seed = "1", tries = 1000)
     void whatIsWrittenIsRead(@ForAll("messages") Message message) {
         Message read = receiver.read(frame(message));
 
@@ -86,11 +87,18 @@ class MessageCodecTest {
         assertThat(received.origin()).isEqualTo(new Origin(origin.version(), RECEIVED_NANOS - 5_000, true));
     }
 
-    @Property(seed = "2", tries = 4000)
+    @Property(seed = "2", tries = 1000)
     void whatIsReadIsWrittenAsTheSameBytes(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
 
         assertThat(frame(sender.read(frame))).isEqualTo(frame);
+    }
+
+    @Property(seed = "1", tries = 4000)
+    @Tag("soak")
+    void roundTripsManyMessages(@ForAll("messages") Message message) {
+        whatIsWrittenIsRead(message);
+        whatIsReadIsWrittenAsTheSameBytes(message);
     }
 
     @Property(seed = "3", tries = 2000)

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RingPlannerTest {
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 60);
+        return LongStream.rangeClosed(1, 10);
+    }
+
+    static LongStream soakSeeds() {
+        return LongStream.rangeClosed(11, 60);
     }
 
     static IntStream sizes() {
@@ -191,6 +196,17 @@ class RingPlannerTest {
                     .isEmpty();
             before = after;
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("soakSeeds")
+    @Tag("soak")
+    void keepsAllPropertiesUnderManySeeds(long seed) {
+        anyFirstRingIsSpreadAndFair(seed);
+        anyRingAfterRandomChangesIsSpreadAndFairAndMovesLittle(seed);
+        theOrderOfTheMembersMakesNoDifference(seed);
+        theSameMembersKeepEverythingInItsPlace(seed);
+        noOtherFairRingMovesLess(seed);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
@@ -110,7 +111,7 @@ class RingStepsTest {
      * replicas as the ring or fewer; who must catch up has it only when every choice of sources that are enough has it. Then a majority
      * of the next owners has it, so that every majority of them has one that has.
      */
-    @Property(seed = "3", tries = 50)
+    @Property(seed = "3", tries = 10)
     void whatAMajorityHeldAMajorityOfTheNextOwnersHolds(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
@@ -123,6 +124,14 @@ class RingStepsTest {
                 }
             }
         }
+    }
+
+    @Property(seed = "3", tries = 50)
+    @Tag("soak")
+    void majorityKeepsWritesUnderManySeeds(
+            @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
+            throws RingSteps.Refused {
+        whatAMajorityHeldAMajorityOfTheNextOwnersHolds(seed, replicas);
     }
 
     @ParameterizedTest

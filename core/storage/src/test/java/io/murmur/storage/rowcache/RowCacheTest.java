@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,12 +96,22 @@ class RowCacheTest {
 
     @Test
     void aKeyThatIsWrittenOverAndOverPushesNothingOut() {
+        assertOverwritesEvictNothing(100_000);
+    }
+
+    @Test
+    @Tag("soak")
+    void aMillionOverwritesEvictNothing() {
+        assertOverwritesEvictNothing(1_000_000);
+    }
+
+    private void assertOverwritesEvictNothing(int writes) {
         RowCache hot = new RowCache(1_000_000, new PackedCells());
         for (int i = 0; i < 1_000; i++) {
             hot.put(number(i), live(100));
         }
         Random random = new Random(1);
-        for (int step = 0; step < 1_000_000; step++) {
+        for (int step = 0; step < writes; step++) {
             hot.put(number(0), live(90 + random.nextInt(20)));
         }
         for (int i = 0; i < 1_000; i++) {

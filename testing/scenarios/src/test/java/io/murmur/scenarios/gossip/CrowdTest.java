@@ -6,6 +6,7 @@ import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.NodeId;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,7 +34,7 @@ class CrowdTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = 1)
     void anEpochReachesAHundredNodesInLessThanTenSeconds(long seed) {
         GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(100).withLoss(0.05));
 
@@ -43,7 +44,7 @@ class CrowdTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = 1)
     void aCrashIsKnownToAllOfAHundredInFifteenSeconds(long seed) {
         GossipCrowd crowd = acquainted(seed, CrowdConditions.calm(100).withLoss(0.01));
 
@@ -66,7 +67,7 @@ class CrowdTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = 1)
     void nobodyIsConvictedWronglyInAQuarterOfAnHourOfLossAndPauses(long seed) {
         GossipCrowd crowd =
                 acquainted(seed, CrowdConditions.calm(40).withLoss(0.05).withPauses(2000, 60));
@@ -76,6 +77,15 @@ class CrowdTest {
 
         assertThat(crowd.suspicions()).isPositive();
         assertThat(crowd.falseConvictions() - before).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3})
+    @Tag("soak")
+    void largeClustersMeetTheirBoundsUnderMoreSeeds(long seed) {
+        anEpochReachesAHundredNodesInLessThanTenSeconds(seed);
+        aCrashIsKnownToAllOfAHundredInFifteenSeconds(seed);
+        nobodyIsConvictedWronglyInAQuarterOfAnHourOfLossAndPauses(seed);
     }
 
     @ParameterizedTest
