@@ -27,13 +27,16 @@ jobs:
       options: --privileged --init --shm-size 6g
       volumes:
         - /var/lib/docker
+    env:
+      # The folder that setup-java caches. Maven would use /root/.m2 in a container.
+      MAVEN_OPTS: -Dmaven.repo.local=/github/home/.m2/repository
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         stage: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["soak", "soak-simulator", "soak-redis", "soak-kafka", "soak-docker", "peers"]'
+          && '["soak", "soak-simulator", "soak-redis", "soak-kafka", "soak-docker", "lint-all", "peers"]'
           || '["lint", "tests", "tck", "demo", "simulator", "slow", "browser", "redis-clients", "redis-suite", "kafka", "docker"]') }}
     steps:
       - name: Install Git
