@@ -210,7 +210,9 @@ abstract class ClientContract {
         }
     }
 
+    /** Restarts the cluster afterwards, which is slow. The cluster clients override this to run it in the gate. */
     @Test
+    @Tag("soak")
     void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
         int victim = servers.victim();
         List<Endpoint> survivors = new ArrayList<>(endpoints());

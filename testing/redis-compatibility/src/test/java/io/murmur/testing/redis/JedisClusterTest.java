@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
@@ -41,5 +42,11 @@ class JedisClusterTest extends ClientContract {
         try (Connection connection = jedis.getConnectionFromSlot(slot)) {
             return connection.getHostAndPort().toString();
         }
+    }
+
+    @Test
+    @Override
+    void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
+        super.everyAcknowledgedWriteIsFoundThoughAServerWasKilled();
     }
 }

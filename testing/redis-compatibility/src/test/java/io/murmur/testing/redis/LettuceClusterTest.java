@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** Lettuce's cluster client, with the refresh of its map that its manual advises. */
 class LettuceClusterTest extends ClientContract {
@@ -78,5 +79,11 @@ class LettuceClusterTest extends ClientContract {
                 .mapToObj(slot -> partitions.getMasterBySlot(slot).getUri())
                 .map(node -> new Endpoint(node.getHost(), node.getPort()).toString())
                 .toList();
+    }
+
+    @Test
+    @Override
+    void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
+        super.everyAcknowledgedWriteIsFoundThoughAServerWasKilled();
     }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * stands still for some seconds.
  */
 @Tag("redis")
+@Tag("soak")
 class LibraryProgramsTest {
 
     private static final int LOST = LostNodes.NODES - 1;

@@ -24,6 +24,7 @@ import redis.clients.jedis.HostAndPort;
 
 /** Clients that count while the nodes are stopped and started, one after the other: each count is there once, though clients send again. */
 @Tag("redis")
+@Tag("soak")
 class RollingRestartTest {
 
     private static final int NODES = 3;
