@@ -2,9 +2,7 @@ package io.murmur.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.murmur.node.cli.TrainingRun;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -14,10 +12,9 @@ final class Nodes {
 
     private Nodes() {}
 
-    static String freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return Integer.toString(socket.getLocalPort());
-        }
+    /** Returns a reserved port below the ephemeral range, so that no connection takes it while its node is down. */
+    static String freePort() {
+        return Integer.toString(TrainingRun.freePort());
     }
 
     /** Waits until a condition holds, and fails the test after 20 s. */

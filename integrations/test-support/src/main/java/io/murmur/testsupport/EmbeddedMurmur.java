@@ -126,11 +126,14 @@ public final class EmbeddedMurmur implements AutoCloseable {
         return MurmurClient.builder().seed(address()).build();
     }
 
-    /** Stops it, and deletes its data. */
+    /** Stops the node and deletes its data. Has no effect if it is already closed. */
     @Override
     public void close() {
         try {
             node.close();
+            if (Files.notExists(folder)) {
+                return;
+            }
             List<Path> all;
             try (Stream<Path> files = Files.walk(folder)) {
                 all = files.sorted(Comparator.reverseOrder()).toList();

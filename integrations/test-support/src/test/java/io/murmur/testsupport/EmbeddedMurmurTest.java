@@ -2,6 +2,7 @@ package io.murmur.testsupport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.murmur.client.BlockingCache;
@@ -45,5 +46,13 @@ class EmbeddedMurmurTest {
 
     private static BlockingCache<String, String> strings(MurmurClient client) {
         return client.cache("default", Codec.string(), Codec.string()).blocking();
+    }
+
+    @Test
+    void closingTwiceHasNoEffect() {
+        EmbeddedMurmur murmur = EmbeddedMurmur.start();
+        murmur.close();
+
+        assertThatCode(murmur::close).doesNotThrowAnyException();
     }
 }
