@@ -129,15 +129,8 @@ public final class RedisProcesses implements AutoCloseable {
                 "--dir",
                 own.toString()));
         command.addAll(flags);
-        Process process;
-        try {
-            process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(own.resolve("log").toFile())
-                    .start();
-        } catch (IOException e) {
-            throw new IOException(program + " cannot be started; install it", e);
-        }
+        Process process = launch(
+                new ProcessBuilder(command).redirectOutput(own.resolve("log").toFile()));
         servers.add(process);
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "stop-redis"));
     }
@@ -155,9 +148,18 @@ public final class RedisProcesses implements AutoCloseable {
         }
     }
 
-    /** What a command prints. */
+    private static Process launch(ProcessBuilder builder) throws IOException {
+        try {
+            return builder.redirectErrorStream(true).start();
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot start " + builder.command().getFirst() + "; install it and put it on the PATH", e);
+        }
+    }
+
+    /** Runs a command and returns its output. */
     public static String output(List<String> command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = launch(new ProcessBuilder(command));
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
         return printed;
