@@ -46,6 +46,7 @@ class JedisClusterTest extends ClientContract {
 
     @Test
     @Override
+    @SuppressWarnings("JUnitMethodInvoked") // Overridden only to remove the soak tag.
     void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
         super.everyAcknowledgedWriteIsFoundThoughAServerWasKilled();
     }

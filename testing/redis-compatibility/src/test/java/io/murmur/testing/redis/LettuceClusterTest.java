@@ -83,6 +83,7 @@ class LettuceClusterTest extends ClientContract {
 
     @Test
     @Override
+    @SuppressWarnings("JUnitMethodInvoked") // Overridden only to remove the soak tag.
     void everyAcknowledgedWriteIsFoundThoughAServerWasKilled() throws Exception {
         super.everyAcknowledgedWriteIsFoundThoughAServerWasKilled();
     }
