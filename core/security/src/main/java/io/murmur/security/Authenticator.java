@@ -88,9 +88,6 @@ public final class Authenticator implements AutoCloseable {
     private final ThreadPoolExecutor checking;
     private final SecretKeySpec fingerprintKey;
 
-    /** What the password of a user who does not exist is compared with, so that it takes as long. */
-    private final SecretHash.OfPassword nobodys = SecretHash.OfPassword.unmatchable();
-
     /** By fingerprint. Guarded by this object, as are the others. */
     private final Map<String, Checked> right = bounded(MAX_REMEMBERED);
 
@@ -197,7 +194,9 @@ public final class Authenticator implements AutoCloseable {
 
     /** What a password shown as this user's is compared with. */
     private SecretHash.OfPassword secretOf(@Nullable User user) {
-        return user != null && user.secret() instanceof SecretHash.OfPassword own ? own : nobodys;
+        return user != null && user.secret() instanceof SecretHash.OfPassword own
+                ? own
+                : users.get().dummyHash();
     }
 
     private void check(

@@ -8,6 +8,7 @@ import java.security.spec.KeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
@@ -42,9 +43,14 @@ public sealed interface SecretHash {
             return make(password, ITERATIONS);
         }
 
-        /** Returns one that no password is known to match, and that takes as long to check as any other. Quick to make. */
-        static OfPassword unmatchable() {
-            return new OfPassword(ITERATIONS, new byte[SALT_BYTES], new byte[HASH_BYTES]);
+        /** Returns a hash that no known password matches, and that takes as long to check as the slowest of {@code secrets}. */
+        static OfPassword unmatchable(List<SecretHash> secrets) {
+            int iterations = secrets.stream()
+                    .filter(OfPassword.class::isInstance)
+                    .mapToInt(secret -> ((OfPassword) secret).iterations())
+                    .max()
+                    .orElse(ITERATIONS);
+            return new OfPassword(iterations, new byte[SALT_BYTES], new byte[HASH_BYTES]);
         }
 
         /** Hashes a password as slowly as is asked for. */

@@ -37,16 +37,19 @@ public final class Users {
 
     private final Map<String, User> byName = new HashMap<>();
     private final Map<SecretHash, User> byToken = new HashMap<>();
+    private final SecretHash.OfPassword dummyHash;
 
-    private Users() {}
+    private Users(List<User> all) {
+        all.forEach(this::add);
+        dummyHash =
+                SecretHash.OfPassword.unmatchable(all.stream().map(User::secret).toList());
+    }
 
     /**
      * @throws IllegalArgumentException when two have one name or one token
      */
     static Users of(List<User> all) {
-        Users users = new Users();
-        all.forEach(users::add);
-        return users;
+        return new Users(all);
     }
 
     private void add(User user) {
@@ -67,6 +70,11 @@ public final class Users {
     @Nullable
     User ofToken(String token) {
         return byToken.get(SecretHash.OfToken.of(token));
+    }
+
+    /** Returns the hash to check for an unknown user, so that a fast rejection does not reveal which names exist. */
+    SecretHash.OfPassword dummyHash() {
+        return dummyHash;
     }
 
     /** All of them, by name. */

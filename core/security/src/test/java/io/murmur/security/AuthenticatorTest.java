@@ -78,6 +78,15 @@ class AuthenticatorTest {
     }
 
     @Test
+    void unknownUserCostsAsManyIterationsAsTheSlowestPassword() {
+        User bob = new User("bob", SecretHash.OfPassword.make("secret", 2000), ALL);
+
+        assertThat(Users.of(List.of(ALICE, bob, ROBOT)).dummyHash().iterations())
+                .isEqualTo(2000);
+        assertThat(Users.of(List.of(ROBOT)).dummyHash().iterations()).isEqualTo(600_000);
+    }
+
+    @Test
     void aPasswordThatWasRightIsKnownAtOnceForAWhile() throws Exception {
         verdict(alice("secret"), "10.0.0.1");
         CountDownLatch occupied = occupy();
