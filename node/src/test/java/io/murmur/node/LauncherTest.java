@@ -20,6 +20,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -83,6 +85,26 @@ final class LauncherTest {
         library("lib/library-0.jar", "nil");
 
         assertEquals("main one, library one", murmur(""));
+    }
+
+    @Test
+    void skipsTrainingWhenArchivesAreTurnedOff() throws IOException, InterruptedException {
+        assertEquals("main one, library one", murmur("-Xshare:off"));
+        main("two");
+
+        assertEquals("main two, library one", murmur("-Xshare:off"));
+        assertEquals(1, trainingRuns());
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void nodesThatStartTogetherTrainOnce() throws IOException, InterruptedException {
+        main("two");
+
+        for (Process node : List.of(start(""), start(""), start(""))) {
+            assertEquals("main two, library one", output(node));
+        }
+        assertEquals(2, trainingRuns(), "one training run for each of the two builds");
     }
 
     // ---- the build
@@ -150,12 +172,26 @@ final class LauncherTest {
 
     /** What a node of the build says, started by this JVM's JDK with these options of the user. */
     private String murmur(String javaOptions) throws IOException, InterruptedException {
+        return output(start(javaOptions));
+    }
+
+    private long trainingRuns() throws IOException {
+        return Files.readAllLines(home.resolve("errors")).stream()
+                .filter(line -> line.contains("training the JVM"))
+                .count();
+    }
+
+    private Process start(String javaOptions) throws IOException {
         ProcessBuilder launcher = new ProcessBuilder(
                         "bash", home.resolve("murmur").toString(), "node")
-                .redirectError(home.resolve("errors").toFile());
+                .redirectError(
+                        ProcessBuilder.Redirect.appendTo(home.resolve("errors").toFile()));
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
         launcher.environment().put("MURMUR_JAVA_OPTIONS", javaOptions);
-        Process process = launcher.start();
+        return launcher.start();
+    }
+
+    private static String output(Process process) throws IOException, InterruptedException {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         assertEquals(0, process.waitFor(), () -> "the launcher fails; it said " + said);
         return said;
