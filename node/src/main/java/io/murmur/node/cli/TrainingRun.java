@@ -159,11 +159,13 @@ public final class TrainingRun implements AutoCloseable {
     public static int freePort() {
         while (true) {
             int port = NEXT_PORT.getAndIncrement();
-            try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            try {
+                // Claim first: probing a port that another process has claimed could make its node fail to bind.
                 CLAIMS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-                return free.getLocalPort();
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
             } catch (IOException e) {
-                // Somebody else's; the next.
+                // The port is in use. Try the next one.
             }
         }
     }
