@@ -43,7 +43,7 @@ class MutantsTest {
                 PlantedBug.NONE,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
-                // Known gap: no seed up to 300 kills it.
+                // Killed by DurablePromiseTest.
                 PlantedBug.BALLOT_NOT_DURABLE));
     }
 
@@ -63,7 +63,7 @@ class MutantsTest {
             return;
         }
         OptionalLong found = LongStream.rangeClosed(1, MAX_SEED)
-                .filter(seed -> fails(mutant.applied(), seed))
+                .filter(seed -> fails(mutant.applied(), seed) && !fails(mutant.baseline(), seed))
                 .findFirst();
 
         assertThat(found).as("a seed up to %d that kills %s", MAX_SEED, mutant).isPresent();
