@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.lettuce.core.RedisClient;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -31,14 +33,16 @@ final class Nodes implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final LocalCluster cluster;
+    private final Path folder;
 
     /** Runs while a fault is in effect. */
     interface Action {
         void run() throws Exception;
     }
 
-    private Nodes(LocalCluster cluster) {
+    private Nodes(LocalCluster cluster, Path folder) {
         this.cluster = cluster;
+        this.folder = folder;
     }
 
     /** Returns a ready cluster. Each setting has the form {@code key=value}. */
@@ -48,8 +52,8 @@ final class Nodes implements AutoCloseable {
             flags.addAll(List.of("--set", setting));
         }
         List<String> jvmFlags = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
-        LocalCluster cluster =
-                new LocalCluster(Path.of("target", name), basePort, FOUNDERS, FOUNDERS + 1, flags, jvmFlags);
+        Path folder = Path.of("target", name);
+        LocalCluster cluster = new LocalCluster(folder, basePort, FOUNDERS, FOUNDERS + 1, flags, jvmFlags);
         try {
             cluster.checkPorts();
             cluster.prepareFolder();
@@ -61,7 +65,7 @@ final class Nodes implements AutoCloseable {
             cluster.close();
             throw e;
         }
-        return new Nodes(cluster);
+        return new Nodes(cluster, folder);
     }
 
     /** Polls a condition, and fails the test if it stays false. */
@@ -155,6 +159,19 @@ final class Nodes implements AutoCloseable {
     JsonNode clusterPage(int node) throws IOException, InterruptedException {
         JsonNode page = cluster.page(node, "/cluster");
         return page == null ? MissingNode.getInstance() : page;
+    }
+
+    /** Returns the total size, in bytes, of the files in a node's data folder. */
+    long diskBytes(int node) {
+        return sizeOf(folder.resolve(LocalCluster.name(node)).toFile());
+    }
+
+    /** Unlike {@code Files.walk}, tolerates files that a compaction deletes concurrently. */
+    private static long sizeOf(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Arrays.stream(children).mapToLong(Nodes::sizeOf).sum();
     }
 
     @Override
