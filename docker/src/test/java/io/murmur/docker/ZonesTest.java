@@ -353,23 +353,22 @@ class ZonesTest {
 
     /** What a command in a node's container printed, which has to go well. */
     private static String said(NodeContainer node, String... command) {
-        Container.ExecResult result = call(node, command);
+        Container.ExecResult result = call(node, Duration.ofSeconds(20), command);
         assertThat(result.getExitCode()).as(result.getStderr()).isZero();
         return result.getStdout().strip();
     }
 
-    /** Why a command in a node's container failed, which it has to. */
+    /** Runs a command that must fail, and returns its error output. The client retries until its timeout, so that is short. */
     private static String refusal(NodeContainer node, String... command) {
-        Container.ExecResult result = call(node, command);
+        Container.ExecResult result = call(node, Duration.ofSeconds(5), command);
         assertThat(result.getExitCode()).as(result.getStdout()).isEqualTo(1);
         return result.getStderr();
     }
 
-    /** A call by the command line, with time for a small machine to start it. */
-    private static Container.ExecResult call(NodeContainer node, String... command) {
-        List<String> patient = new ArrayList<>(List.of(command));
-        patient.addAll(List.of("--timeout", "20000"));
-        return node.murmur(patient);
+    private static Container.ExecResult call(NodeContainer node, Duration timeout, String... command) {
+        List<String> arguments = new ArrayList<>(List.of(command));
+        arguments.addAll(List.of("--timeout", String.valueOf(timeout.toMillis())));
+        return node.murmur(arguments);
     }
 
     private static boolean answers(NodeContainer node) {

@@ -106,9 +106,11 @@ class RequestPagesTest {
                                 .isEqualTo(call.at("/key"));
                     }
                 }
-                assertThat(get(node, "/metrics").body())
-                        .contains("murmur_slow_requests_total "
-                                + page.at("/sinceStart").asLong());
+                // A hedged request may still complete between the two reads.
+                Await.until("the metric and the page have the same count", () -> {
+                    long count = page(node, "/requests/slow").at("/sinceStart").asLong();
+                    return get(node, "/metrics").body().contains("murmur_slow_requests_total " + count);
+                });
             }
             assertThat(found).hasSize(20);
         }

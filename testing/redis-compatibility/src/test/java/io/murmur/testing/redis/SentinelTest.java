@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -229,13 +230,13 @@ class SentinelTest {
     }
 
     private void awaitMore() {
-        for (SteadyWriter writer : writers) {
-            int enough = writer.acknowledged().size() + MORE;
-            Await.until(
-                    writer.name() + " goes on",
-                    PATIENCE,
-                    () -> writer.acknowledged().size() >= enough);
-        }
+        Map<SteadyWriter, Integer> targets = writers.stream()
+                .collect(Collectors.toMap(
+                        writer -> writer, writer -> writer.acknowledged().size() + MORE));
+        targets.forEach((writer, target) -> Await.until(
+                writer.name() + " makes progress",
+                PATIENCE,
+                () -> writer.acknowledged().size() >= target));
     }
 
     private void checkAcknowledged(HostAndPort node) {
