@@ -82,7 +82,7 @@ class ArchitectureTest {
     private static final ArchRule PRIVATE_STATE = noClasses()
             .should()
             .accessFieldWhere(DescribedPredicate.describe(
-                    "it is an instance field of another top-level class", ArchitectureTest::isForeignField));
+                    "it belongs to another top-level class and is not a constant", ArchitectureTest::isForeignField));
 
     private static boolean isForeignField(JavaFieldAccess access) {
         JavaClass owner = access.getTargetOwner();
@@ -90,7 +90,8 @@ class ArchitectureTest {
                 && !topLevel(owner).equals(topLevel(access.getOriginOwner()))
                 && access.getTarget()
                         .resolveMember()
-                        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                        .filter(field ->
+                                !field.getModifiers().containsAll(List.of(JavaModifier.STATIC, JavaModifier.FINAL)))
                         .isPresent();
     }
 
@@ -244,8 +245,7 @@ class ArchitectureTest {
                 .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.security..", "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
                                 "are not the client's codecs",
-                                type -> !type.getName().startsWith("io.murmur.client.Codec")
-                                        && !type.getName().startsWith("io.murmur.client.JsonCodec"))))
+                                type -> !type.getName().startsWith("io.murmur.client.Codec"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.fasterxml.jackson..")
