@@ -144,6 +144,8 @@
     <test.jvmArgs/>
     <!-- Tests, and the nodes that they start, end before the optimizing JIT has paid off. -Dtest.jit= runs them with it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
+    <!-- Takes a tenth less CPU time than G1 in the regular tests. -->
+    <test.gc>-XX:+UseSerialGC</test.gc>
   </properties>
 
   <dependencyManagement>
@@ -601,11 +603,6 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -669,7 +666,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.jvmArgs}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc} ${test.jvmArgs}</argLine>
             <enableAssertions>true</enableAssertions>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -747,6 +744,19 @@
       </activation>
       <properties>
         <groups>!soak</groups>
+        <test.gc/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tagged tests start node processes, which inherit the JVM options and should use the collector of production. -->
+      <id>tagged-tests</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <test.gc/>
       </properties>
     </profile>
     <profile>

@@ -24,6 +24,11 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -21,6 +21,14 @@
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
       <plugin>

@@ -26,6 +26,11 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-model</artifactId>
     </dependency>
+    <dependency>
+      <groupId>net.jqwik</groupId>
+      <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
