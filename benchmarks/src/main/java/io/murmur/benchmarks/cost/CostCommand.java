@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measure the CPU time of SET and GET, compared with Valkey and with another build.",
             "Runs redis-benchmark against three nodes: single commands, pipelines of 16, a bulk load, and the first"
-                    + " 10 s after a start. Alternates with one Valkey that fsyncs each write and one that keeps"
+                    + " SETs after a start. Alternates with one Valkey that fsyncs each write and one that keeps"
                     + " nothing on disk. Each figure is the median of its turns.",
             "Needs valkey-server, redis-cli and redis-benchmark on the path."
         },
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 public final class CostCommand implements Callable<Integer> {
     private static final String OWN = "Murmur";
     private static final String FORMER = "former build";
-    private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
+    private static final int COLD_SETS = 40_000;
     private static final Duration WARMUP_TURN = Duration.ofSeconds(2);
     private static final int MAX_LONG_TURNS = 3;
     private static final int PIPELINED = 16;
@@ -83,7 +83,7 @@ public final class CostCommand implements Callable<Integer> {
     @Option(
             names = "--turns",
             defaultValue = "7",
-            description = "of each row; of the first 10 s and the bulk load " + MAX_LONG_TURNS
+            description = "of each row; of the first SETs and the bulk load " + MAX_LONG_TURNS
                     + " at most (default: ${DEFAULT-VALUE})")
     private int turns;
 
@@ -163,7 +163,7 @@ public final class CostCommand implements Callable<Integer> {
         return former == null ? null : cluster.startBuild(former, "former", FORMER_OFFSET);
     }
 
-    /** Each turn has new nodes, alone on the machine and loaded as soon as they are ready: while they wait, they compile. */
+    /** Measures new nodes. The number of requests is fixed, not the time, because the cost falls steeply as they warm up. */
     private void measureStarts(Results page) throws IOException, InterruptedException {
         Map<String, List<Turn>> all = new LinkedHashMap<>();
         for (int turn = 0; turn < Math.min(turns, MAX_LONG_TURNS); turn++) {
@@ -172,12 +172,12 @@ public final class CostCommand implements Callable<Integer> {
                     if (nodes != null) {
                         RedisLoads loads = new RedisLoads(clients.get(0), valueBytes, keys);
                         all.computeIfAbsent(build, ignored -> new ArrayList<>())
-                                .add(loads.during(FIRST_SECONDS, Server.of(build, nodes), "set", 1));
+                                .add(loads.calls(COLD_SETS, Server.of(build, nodes), "set", 1));
                     }
                 }
             }
         }
-        all.forEach((build, own) -> show("SET, first 10 s", build, Turn.median(own), page));
+        all.forEach((build, own) -> show(text("first %,d SETs", COLD_SETS), build, Turn.median(own), page));
     }
 
     /** Lets the JVMs compile all that is measured. */

@@ -82,9 +82,8 @@ final class RedisLoads {
         this.keys = keys;
     }
 
-    /** Has the benchmark make so many calls of one of its commands, so many in a pipeline. */
-    private Turn calls(long count, Server server, String command, int pipelined)
-            throws IOException, InterruptedException {
+    /** Sends a command {@code count} times with redis-benchmark, in pipelines of {@code pipelined} commands. */
+    Turn calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of("redis-benchmark", "--csv", "-t", command));
         Map.of("-p", server.port, "-c", clients, "-d", valueBytes, "-r", keys, "-n", count, "-P", pipelined)
                 .forEach((option, number) -> line.addAll(List.of(option, String.valueOf(number))));
