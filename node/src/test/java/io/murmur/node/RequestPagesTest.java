@@ -109,7 +109,7 @@ class RequestPagesTest {
                 // A hedged request may still complete between the two reads.
                 Await.until("the metric and the page have the same count", () -> {
                     long count = page(node, "/requests/slow").at("/sinceStart").asLong();
-                    return get(node, "/metrics").body().contains("murmur_slow_requests_total " + count);
+                    return get(node, "/metrics").body().contains("murmur_slow_requests_total " + (double) count + "\n");
                 });
             }
             assertThat(found).hasSize(20);

@@ -243,6 +243,9 @@ class RespTest {
         client.say("SET mortal v EX 100");
         client.say("SET gone v");
         client.say("DEL gone");
+        // DEL waits only for a majority. A read at ALL repairs the remaining replica.
+        assertThat(client.say("MURMUR LEVEL READ all")).isEqualTo("OK");
+        client.say("GET gone");
         assertThat(client.say("INFO keyspace"))
                 .matches("\"# Keyspace\r\ndb0:keys=6,expires=1,avg_ttl=(100000|9\\d{4})\r\n\"");
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,7 +77,7 @@ class AuthenticatorTest {
     }
 
     @Test
-    void unknownUserCostsAsManyIterationsAsTheSlowestPassword() {
+    void dummyHashHasAsManyIterationsAsTheSlowestPassword() {
         User bob = new User("bob", SecretHash.OfPassword.make("secret", 2000), ALL);
 
         assertThat(Users.of(List.of(ALICE, bob, ROBOT)).dummyHash().iterations())
@@ -177,8 +176,7 @@ class AuthenticatorTest {
         for (int i = 0; i < 2 * Authenticator.MAX_WRONG; i++) {
             many.add(new User("user" + i, SecretHash.OfPassword.make("secret" + i, 1000), ALL));
         }
-        // occupy() logs in as Alice. An unknown user would be checked against a full-strength hash, which is slow.
-        users = Users.of(Stream.concat(many.stream(), Stream.of(ALICE)).toList());
+        users = Users.of(many);
         CountDownLatch occupied = occupy();
 
         for (int i = 0; i < many.size(); i++) {

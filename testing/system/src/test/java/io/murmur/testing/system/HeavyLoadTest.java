@@ -98,6 +98,7 @@ class HeavyLoadTest {
         Nodes.await(
                 "each data folder is smaller than ten times the size limit",
                 () -> IntStream.range(0, Nodes.FOUNDERS).allMatch(node -> nodes.diskBytes(node) < 10 * maxBytes));
+        assertThat(nodes.diskBytes(0)).isPositive();
     }
 
     private static RedisCommands<String, String> connect(int node) {
