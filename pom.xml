@@ -144,7 +144,7 @@
     <test.jvmArgs/>
     <!-- Tests, and the nodes that they start, end before the optimizing JIT has paid off. -Dtest.jit= runs them with it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
-    <!-- Takes a tenth less CPU time than G1 in the regular tests. -->
+    <!-- The regular tests take a tenth less CPU time with this collector than with G1. -->
     <test.gc>-XX:+UseSerialGC</test.gc>
   </properties>
 
@@ -748,7 +748,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Tagged tests start node processes, which inherit the JVM options and should use the collector of production. -->
+      <!-- Tagged tests start node processes, which would inherit the serial collector. -->
       <id>tagged-tests</id>
       <activation>
         <property>
