@@ -41,12 +41,14 @@ import io.murmur.redis.RespPort;
 import io.murmur.redis.RespSettings;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.server.RespServer;
+import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.Identity;
 import io.murmur.storage.identity.Lives;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.murmur.transport.SystemClock;
@@ -174,7 +176,8 @@ public final class Node implements NodeView, AutoCloseable {
                     () -> Objects.requireNonNullElse(control.awaitedByClients(), ""),
                     control::judge,
                     security,
-                    requestBytes);
+                    requestBytes,
+                    clientBuffers());
             long start = clock.monotonicNanos();
             this.engine = Engine.open(
                     EngineConfiguration.of(configuration, caches, self, lives.generation()),
@@ -203,7 +206,8 @@ public final class Node implements NodeView, AutoCloseable {
             RespSettings respSettings = configuration.resp();
             this.resp = respSettings == null
                     ? null
-                    : new RespPort(respSettings, redisBackend(), security, requestBytes, server::channels);
+                    : new RespPort(
+                            respSettings, redisBackend(), security, requestBytes, server.buffers(), server::channels);
             if (resp != null && respSettings != null) {
                 listenForRedisClients(resp, respSettings.port());
             }
@@ -226,6 +230,13 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
+    }
+
+    private ClientBuffers clientBuffers() {
+        return new ClientBuffers(
+                HeapShares.ofThisJvm(configuration.shards()).clientBufferBytes(),
+                clock::monotonicNanos,
+                new RefusalLog(LOG, clock::monotonicNanos)::note);
     }
 
     private Backend redisBackend() {

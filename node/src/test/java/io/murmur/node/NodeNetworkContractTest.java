@@ -21,6 +21,7 @@ import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.Identity;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.Connection;
 import io.murmur.transport.Opening;
 import io.murmur.transport.SystemClock;
@@ -106,7 +107,8 @@ class NodeNetworkContractTest extends NetworkContract {
                     () -> "",
                     (node, claim, then) -> then.accept(null),
                     null,
-                    new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false));
+                    new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
+                    new ClientBuffers(1 << 20, System::nanoTime, line -> {}));
             Handshake.Hello hello =
                     new Handshake.Hello(MessageCodec.PROTOCOL, configuration.cluster(), id, configuration.name());
             Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());

@@ -139,7 +139,8 @@ public final class Outbox {
         return shortBytes() + longBytes();
     }
 
-    private long longBytes() {
+    /** Returns the bytes of long messages that wait for the socket. */
+    public long longBytes() {
         return partBytes + longMessages.bytes();
     }
 

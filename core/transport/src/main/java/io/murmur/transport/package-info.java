@@ -7,6 +7,7 @@
  *       io.murmur.transport.LongWrite}: one long value.
  *   <li>{@link io.murmur.transport.Connection}: a connection that comes back; {@link io.murmur.transport.Opening}: what it is
  *       opened with.
+ *   <li>{@link io.murmur.transport.ClientBuffers}: the total limit on memory held for slow clients.
  *   <li>{@link io.murmur.transport.Tls}: TLS as Murmur speaks it; {@link io.murmur.transport.Pem}: its files; {@link
  *       io.murmur.transport.TlsFailure}: what went wrong with it, for people.
  *   <li>{@link io.murmur.transport.Transport}, {@link io.murmur.transport.SystemClock}: what the platform has.

@@ -44,4 +44,9 @@ public record HeapShares(long heapBytes, int shards) {
     public long requestBytes() {
         return heapBytes / 24;
     }
+
+    /** Returns the limit for the buffers of all slow clients together. Most of them are in direct memory, whose default limit is the heap size. */
+    public long clientBufferBytes() {
+        return heapBytes / 4;
+    }
 }

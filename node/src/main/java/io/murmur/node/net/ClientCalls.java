@@ -43,6 +43,7 @@ final class ClientCalls {
         this.channel = channel;
         this.outbox = outbox;
         this.room = server.room(channel.eventLoop(), new RoomListener());
+        server.buffers().register(channel, outbox::longBytes);
     }
 
     int inFlight() {

@@ -17,6 +17,7 @@ import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;
 import io.murmur.transport.BudgetShare;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.Outbox;
 import io.murmur.transport.Transport;
@@ -66,6 +67,7 @@ public final class Server implements PeerLinks.WayBack {
     private final Judge judge;
     private final @Nullable Security security;
     private final ByteBudget requestBytes;
+    private final ClientBuffers buffers;
     private final RefusalLog refusals;
     private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, Deque<ServerConnection>> ofPeers = new ConcurrentHashMap<>();
@@ -99,7 +101,8 @@ public final class Server implements PeerLinks.WayBack {
             Supplier<String> ringAwaited,
             Judge judge,
             @Nullable Security security,
-            ByteBudget requestBytes) {
+            ByteBudget requestBytes,
+            ClientBuffers buffers) {
         this.configuration = configuration;
         this.self = self;
         this.clock = clock;
@@ -108,6 +111,7 @@ public final class Server implements PeerLinks.WayBack {
         this.judge = judge;
         this.security = security;
         this.requestBytes = requestBytes;
+        this.buffers = buffers;
         this.refusals = new RefusalLog(LOG, clock::monotonicNanos);
     }
 
@@ -157,6 +161,11 @@ public final class Server implements PeerLinks.WayBack {
     /** What a client may take of the room for long requests. */
     BudgetShare room(EventLoop loop, BudgetShare.Listener listener) {
         return new BudgetShare(requestBytes, loop, BudgetShare.Patience.UNLIMITED, listener);
+    }
+
+    /** Returns the memory limit for slow clients, which the Redis port shares. */
+    public ClientBuffers buffers() {
+        return buffers;
     }
 
     void opened(ServerConnection connection) {

@@ -51,6 +51,7 @@ import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.security.Security;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -99,6 +100,7 @@ public final class RespPort implements RespServer.Host {
     /**
      * @param security null if security is off
      * @param requestBytes the memory budget for long requests, shared with the node's other ports
+     * @param buffers the memory limit for slow clients, also shared
      * @param otherSockets the open connections to the node's cluster port, which {@link SocketKeeper} holds as well
      */
     public RespPort(
@@ -106,6 +108,7 @@ public final class RespPort implements RespServer.Host {
             Backend backend,
             @Nullable Security security,
             ByteBudget requestBytes,
+            ClientBuffers buffers,
             Supplier<Collection<Channel>> otherSockets) {
         this.settings = settings;
         this.backend = backend;
@@ -119,7 +122,7 @@ public final class RespPort implements RespServer.Host {
         this.statistics = new Statistics(commands);
         statistics.watch().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
-                this, commands, statistics, security, settings.maxConnections(), requestBytes, new Pauses());
+                this, commands, statistics, security, settings.maxConnections(), requestBytes, buffers, new Pauses());
         backend.changes().listen(server.tracking());
         this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::wallMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.isOfUse()

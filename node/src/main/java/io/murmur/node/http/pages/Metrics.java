@@ -117,6 +117,14 @@ final class Metrics implements Pages {
                 "murmur_malformed_frames_total",
                 "Frames that cost their sender the connection.",
                 node.server().malformed());
+        page.gauge(
+                "murmur_client_buffer_bytes",
+                "Memory held for clients that have not read their replies or messages.",
+                node.server().buffers().usedBytes());
+        page.counter(
+                "murmur_evicted_clients_total",
+                "Slow clients that were disconnected because the buffers of all clients were full.",
+                node.server().buffers().evictions());
         page.counter(
                 "murmur_dropped_messages_total",
                 "Messages to nodes that were not connected or congested.",

@@ -4,9 +4,12 @@ import io.murmur.transport.BudgetShare;
 import io.murmur.transport.ByteBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** Requests of a client as their bytes come in, and the room that long ones take until they are answered. On the connection's loop. */
@@ -25,11 +28,19 @@ public final class RequestStream {
         void expect(List<byte[]> keys);
     }
 
+    /** Approximate size of an array header and a reference. */
+    private static final int CHUNK_OVERHEAD_BYTES = 24;
+
     private final BudgetShare room;
     private final RequestDecoder decoder;
     private final RequestQueue requests;
     private @Nullable ByteBuf unread;
     private long bytes;
+
+    /** Input that follows {@link #unread}. It is kept in chunks, because one growing buffer would be copied repeatedly. */
+    private final Queue<byte[]> backlog = new ArrayDeque<>(0);
+
+    private long backlogBytes;
 
     public RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
         this.room = new BudgetShare(budget, loop, BudgetShare.Patience.LIMITED, new RoomListener(listener));
@@ -68,10 +79,33 @@ public final class RequestStream {
         decoder.goBy(bounds);
     }
 
-    public void add(ByteBufAllocator allocator, ByteBuf more) {
+    /**
+     * Appends input, and takes ownership of the buffer.
+     *
+     * @param isReadAhead whether much more input may arrive before this is decoded
+     */
+    public void add(ByteBuf more, boolean isReadAhead) {
         bytes += more.readableBytes();
+        if (isReadAhead || !backlog.isEmpty()) {
+            backlogBytes += more.readableBytes() + CHUNK_OVERHEAD_BYTES;
+            backlog.add(ByteBufUtil.getBytes(more));
+            more.release();
+        } else {
+            append(more);
+        }
+    }
+
+    private void append(ByteBuf more) {
         ByteBuf before = unread;
-        unread = before == null ? more : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(allocator, before, more);
+        if (before != null && before.refCnt() == 1) {
+            before.discardSomeReadBytes();
+        }
+        unread = before == null ? more : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(more.alloc(), before, more);
+    }
+
+    /** Returns the memory, in bytes, of the input that was read ahead. */
+    public long backlogBytes() {
+        return backlogBytes;
     }
 
     /** Returns how many bytes have come since the connection was opened. */
@@ -82,6 +116,12 @@ public final class RequestStream {
     /** Returns the next request; null when more bytes or room have to come first. */
     public @Nullable CommandRequest next() throws ProtocolException {
         CommandRequest request = requests.next(unread);
+        while (request == null && !backlog.isEmpty() && !room.isWaiting()) {
+            byte[] chunk = backlog.remove();
+            backlogBytes -= chunk.length + CHUNK_OVERHEAD_BYTES;
+            append(ByteBufAllocator.DEFAULT.buffer(chunk.length).writeBytes(chunk));
+            request = requests.next(unread);
+        }
         if (request != null && request.longBytes() > 0) {
             room.hasCome();
         }
@@ -90,7 +130,7 @@ public final class RequestStream {
 
     /** Returns whether anything that has come has not been taken, whole or not. */
     public boolean hasMore() {
-        return unread != null || requests.areAhead();
+        return unread != null || requests.areAhead() || !backlog.isEmpty();
     }
 
     public boolean isWaitingForRoom() {
@@ -99,7 +139,7 @@ public final class RequestStream {
 
     /** Returns how many bytes have come and have not been taken. */
     public long unreadBytes() {
-        return unread == null ? 0 : unread.readableBytes() + decoder.heldBytes();
+        return backlogBytes + (unread == null ? 0 : unread.readableBytes() + decoder.heldBytes());
     }
 
     /** A request will not be done. */
@@ -114,6 +154,10 @@ public final class RequestStream {
 
     /** Releases the bytes that have been read, or all. */
     public void release(boolean all) {
+        if (all) {
+            backlog.clear();
+            backlogBytes = 0;
+        }
         if (unread != null && (all || !unread.isReadable())) {
             unread.release();
             unread = null;

@@ -3,6 +3,7 @@ package io.murmur.redis.server;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.LongWrite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,6 +12,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** Answers on their way to a client: what is answered in one turn of the loop leaves in one write. On the connection's loop. */
 final class ReplyStream {
@@ -18,10 +21,17 @@ final class ReplyStream {
     /** Of messages of channels, as Redis has it. */
     private static final long MOST_UNREAD_BYTES = 32 << 20;
 
+    /** Push messages are flushed at this size, so that a burst is not held in memory once for each subscriber. */
+    private static final int PUSH_FLUSH_BYTES = 8 << 10;
+
+    /** How long an unread reply may cause the long replies of other clients to be rejected. */
+    private static final int MAX_BLOCKING_SECONDS = 10;
+
     private final RespServer server;
     private final Channel channel;
     private final ReplyWriter writer;
     private boolean isFlushDue;
+    private boolean isPushing;
     private boolean isClosed;
     private volatile boolean haveAllLeft;
     private long bytesCounted;
@@ -49,8 +59,14 @@ final class ReplyStream {
             channel.close();
             return;
         }
+        isPushing = true;
         write(message, protocol);
-        flushSoon();
+        if (writer.bytes() - bytesCounted >= PUSH_FLUSH_BYTES) {
+            flush();
+        } else {
+            flushSoon();
+        }
+        isPushing = false;
     }
 
     /** Sends what has been written, behind whatever else the loop has to do now. */
@@ -81,9 +97,23 @@ final class ReplyStream {
     private void hand(ByteBuf buffer) {
         int bytes = buffer.readableBytes();
         ChannelFuture write = channel.write(LongWrite.of(channel, buffer));
-        if (bytes > RequestDecoder.FIRST_PART) {
+        if (bytes > RequestDecoder.FIRST_PART && !isPushing) {
             server.answerBytes().add(bytes);
-            write.addListener(taken -> server.answerBytes().add(-bytes));
+            Future<?> check = channel.eventLoop()
+                    .scheduleWithFixedDelay(
+                            this::closeIfBlockingOthers, MAX_BLOCKING_SECONDS, MAX_BLOCKING_SECONDS, TimeUnit.SECONDS);
+            write.addListener(taken -> {
+                check.cancel(false);
+                server.answerBytes().add(-bytes);
+            });
+        }
+    }
+
+    private void closeIfBlockingOthers() {
+        if (!server.acceptsLongReplies()) {
+            server.note(Addresses.host(channel) + ": disconnected, because it has not read a long reply for "
+                    + MAX_BLOCKING_SECONDS + " s and other clients need the memory");
+            channel.close();
         }
     }
 
@@ -97,7 +127,8 @@ final class ReplyStream {
     void close() {
         handOn();
         isClosed = true;
-        channel.config().setAutoRead(false);
+        // Input is discarded from now on. A client may not start to read until it has sent everything.
+        channel.config().setAutoRead(true);
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> hangUp());
     }
 
@@ -112,10 +143,8 @@ final class ReplyStream {
             channel.close();
         } else if (tls == null) {
             duplex.shutdownOutput();
-            channel.config().setAutoRead(true);
         } else {
             tls.closeOutbound().addListener(told -> duplex.shutdownOutput());
-            channel.config().setAutoRead(true);
         }
     }
 

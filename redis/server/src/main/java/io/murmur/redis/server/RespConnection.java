@@ -13,6 +13,7 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.security.TlsEntrance;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.TlsFailure;
 import io.murmur.transport.Transport;
 import io.netty.buffer.ByteBuf;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>What it costs is bounded (invariant 9). No command begins while answers wait for the reader, while as many are under way as their own and their
  * answers' sizes allow, or while one before it has to be waited for; as long as none begins nothing is read, and TCP has the sender wait.
+ *
+ * <p>The exception is a client that has stopped reading. It may be sending a whole pipeline before it reads the first reply, so backpressure would
+ * be a deadlock. Its requests are buffered, up to half of the limit of {@link ClientBuffers}.
  */
 final class RespConnection extends ChannelInboundHandlerAdapter implements ClientSession.Line {
 
@@ -51,6 +55,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final RequestStream requests;
     private final Redirects.Way way;
     private final ReplyStream answers;
+    private final ClientBuffers.Account buffers;
+    private final OutputStall stall;
     private final Channel channel;
     private final long sinceNanos = System.nanoTime();
     private final ClientIdentity identity;
@@ -81,7 +87,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
         @Override
         public void goOn() {
-            work();
+            resume();
         }
 
         @Override
@@ -110,6 +116,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.resolver = new CommandResolver(server, session, way);
         this.commandClock = new CommandClock(server.statistics(), session);
         this.answers = new ReplyStream(server, channel);
+        this.buffers = server.buffers().register(channel, requests::backlogBytes);
+        this.stall = new OutputStall(channel, this::resume);
         session.recordWith(server.statistics()::newRecorder);
         session.tellWrites(server.tracking()::tracks);
     }
@@ -223,6 +231,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             deadline.cancel(false);
         }
         identity.stop();
+        stall.reset();
         answers.discard();
         requests.close(pipeline.unansweredRoomBytes());
         session.end();
@@ -236,12 +245,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     public void channelRead(ChannelHandlerContext context, Object read) {
         ByteBuf bytes = (ByteBuf) read;
         server.statistics().read(bytes.readableBytes());
+        heardNanos = System.nanoTime();
         if (isClosing) {
             bytes.release();
             return;
         }
-        heardNanos = System.nanoTime();
-        requests.add(context.alloc(), bytes);
+        requests.add(bytes, stall.isStalled());
         work();
     }
 
@@ -252,10 +261,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (context.channel().isWritable()) {
-            work();
-            answers.flushSoon();
+        stall.reset();
+        if (channel.isWritable()) {
+            // Deferred, because this event can fire between two push messages that must precede the next reply.
+            channel.eventLoop().execute(this::resume);
         }
+    }
+
+    private void resume() {
+        work();
+        answers.flushSoon();
     }
 
     /** Begins what may begin. */
@@ -291,19 +306,37 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             commandClock.endRow();
             isWorking = false;
         }
+        if (stall.isTimedOut() && isBacklogFull() && !isClosing) {
+            rejectPipeline();
+        }
         requests.release(isClosing);
+        buffers.update();
         if (isEnding && waiting == null && pipeline.isEmpty() && hasRoom()) {
             // What is left is not whole, or there is none.
             isClosing = true;
         }
-        boolean isStuck = isEnding
-                || isClosing
-                || requests.isWaitingForRoom()
-                || (requests.hasMore() && (waiting != null || !hasRoom()));
+        boolean isBusy = requests.isWaitingForRoom() || (requests.hasMore() && (waiting != null || !hasRoom()));
+        boolean isStuck = isEnding || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
         if (channel.config().isAutoRead() == isStuck && !isClosed) {
             channel.config().setAutoRead(!isStuck);
         }
         closeIfDone();
+    }
+
+    private long maxBacklogBytes() {
+        return server.buffers().maxBytes() / 2;
+    }
+
+    private boolean isBacklogFull() {
+        return requests.backlogBytes() >= maxBacklogBytes();
+    }
+
+    private void rejectPipeline() {
+        String reason = "pipeline too long: " + maxBacklogBytes()
+                + " bytes of commands are waiting for the client to read its replies";
+        server.note(host() + ": " + reason);
+        answered(Reply.error("ERR " + reason + "; this and all later commands were not run; send shorter pipelines"));
+        isClosing = true;
     }
 
     @Override
@@ -400,7 +433,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void push(Reply message) {
-        if (!isClosed) {
+        if (!isClosed && channel.isActive()) {
             answers.push(message, session.protocol());
         }
     }

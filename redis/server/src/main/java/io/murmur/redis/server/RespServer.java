@@ -19,7 +19,10 @@ import io.murmur.security.Listening;
 import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
+import io.murmur.transport.LongWrite;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -118,6 +121,7 @@ public final class RespServer implements Clients {
     private final @Nullable Security security;
     private final int maxConnections;
     private final ByteBudget requestBytes;
+    private final ClientBuffers buffers;
     private final Transaction.Room queueRoom;
     private final Pauses pauses;
     private final Redirects redirects = new Redirects();
@@ -142,6 +146,7 @@ public final class RespServer implements Clients {
             @Nullable Security security,
             int maxConnections,
             ByteBudget requestBytes,
+            ClientBuffers buffers,
             Pauses pauses) {
         this.host = host;
         this.commands = commands;
@@ -149,6 +154,7 @@ public final class RespServer implements Clients {
         this.security = security;
         this.maxConnections = maxConnections;
         this.requestBytes = requestBytes;
+        this.buffers = buffers;
         this.queueRoom = new Transaction.Room(requestBytes.allBytes() / QUEUE_PART);
         this.pauses = pauses;
         this.tracking = new KeyTracking(host.tracker(), this, host::cacheOf);
@@ -166,12 +172,18 @@ public final class RespServer implements Clients {
                             channel.pipeline().addLast(connection(channel));
                             opened.accept(channel);
                         })
+                .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, () -> RespServer::sizeOf)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true));
         listening = port;
         long everyNanos = Pauses.LOOK.toNanos();
         port.eventLoop()
                 .scheduleWithFixedDelay(
                         () -> pauses.lastEnd(System.nanoTime()), everyNanos, everyNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the size of a write. Netty's default counts a long value as 0, so it would never reach the water marks. */
+    private static int sizeOf(Object write) {
+        return write instanceof LongWrite value ? (int) value.count() : ((ByteBuf) write).readableBytes();
     }
 
     /** A connection's handler. */
@@ -218,7 +230,11 @@ public final class RespServer implements Clients {
         if (answer instanceof Reply.Items items) {
             bytes = ReplyWriter.bytesOf(items);
         }
-        return bytes <= RequestDecoder.FIRST_PART || answerBytes.sum() <= ANSWER_SHARE * requestBytes.allBytes();
+        return bytes <= RequestDecoder.FIRST_PART || acceptsLongReplies();
+    }
+
+    boolean acceptsLongReplies() {
+        return answerBytes.sum() <= ANSWER_SHARE * requestBytes.allBytes();
     }
 
     /** Room for what all clients have queued since MULTI. */
@@ -228,6 +244,10 @@ public final class RespServer implements Clients {
 
     ByteBudget requestBytes() {
         return requestBytes;
+    }
+
+    ClientBuffers buffers() {
+        return buffers;
     }
 
     Pauses pauses() {

@@ -24,6 +24,7 @@ import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
 import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.SystemClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -94,6 +95,7 @@ class RespConnectionTest {
     private final Pauses pauses = pausesFrom(Duration.ofDays(1));
 
     private final ByteBudget room = new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false);
+    private final ClientBuffers buffers = new ClientBuffers(20 << 20, System::nanoTime, line -> {});
     private final RespServer server = server(1000, null);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -171,7 +173,8 @@ class RespConnectionTest {
                 expected.add(keys.size());
             }
         };
-        return new RespServer(host, commands, new Statistics(commands), security, maxConnections, room, ofServer);
+        return new RespServer(
+                host, commands, new Statistics(commands), security, maxConnections, room, buffers, ofServer);
     }
 
     private static Security openSecurity(Path folder) throws Exception {
@@ -554,9 +557,10 @@ class RespConnectionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"long a", "short a"})
-    void whoDoesNotReadItsAnswersIsNotReadFrom(String command) {
+    void appliesBackpressureWhenTheOutputBufferFills(String command) {
         // What is flushed stays in the channel's buffer, since nothing takes it from there.
         EmbeddedChannel slow = new EmbeddedChannel();
+        slow.freezeTime();
         slow.config().setWriteBufferWaterMark(new WriteBufferWaterMark(100_000, 250_000));
         slow.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
             @Override
@@ -571,6 +575,94 @@ class RespConnectionTest {
         assertThat(slow.config().isAutoRead()).isFalse();
         assertThat(slow.unsafe().outboundBuffer().totalPendingWriteBytes()).isLessThan(2_000_000);
         slow.close();
+    }
+
+    /** Connects a client that reads nothing until {@link #readAll} is called. */
+    private EmbeddedChannel stalledClient() {
+        EmbeddedChannel client = another();
+        client.freezeTime();
+        client.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {}
+        });
+        return client;
+    }
+
+    private static String readAll(EmbeddedChannel client) {
+        client.pipeline().removeFirst();
+        client.flushOutbound();
+        return answersOf(client);
+    }
+
+    @Test
+    void buffersThePipelineOfAClientThatSendsEverythingBeforeItReads() {
+        EmbeddedChannel client = stalledClient();
+        say(client, "short a\n".repeat(200));
+        advance(client, 1);
+        for (String part : List.of("pi", "ng\n*1\r\n$4\r", "\nping\r\n", "ping\n")) {
+            assertThat(client.config().isAutoRead()).isTrue();
+            say(client, part);
+        }
+
+        assertThat(readAll(client)).isEqualTo(("$1000|" + "\0".repeat(1000) + "|").repeat(200) + "+PONG|".repeat(3));
+        assertThat(buffers.usedBytes()).isZero();
+    }
+
+    @Test
+    void closesWithAnErrorWhenThePipelineExceedsTheLimit() {
+        EmbeddedChannel client = stalledClient();
+        say(client, "long a\n");
+        advance(client, 1);
+        say(client, "set a 1\n".repeat(1_400_000));
+        assertThat(client.config().isAutoRead()).isFalse();
+        assertThat(buffers.usedBytes()).isGreaterThan(10 << 20);
+
+        for (int check = 1; check < 50; check++) {
+            advance(client, 1);
+        }
+
+        assertThat(client.config().isAutoRead())
+                .as("the client can finish sending")
+                .isTrue();
+        assertThat(readAll(client)).startsWith("$100000|").contains("|-ERR pipeline too long: 10485760 bytes");
+        assertThat(client.isOpen()).isFalse();
+        assertThat(begun).isEmpty();
+        assertThat(buffers.usedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 100_000})
+    void unreadPushMessagesHaveATotalLimitAndDoNotAffectOtherClients(int size) {
+        List<EmbeddedChannel> clients = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            EmbeddedChannel client = stalledClient();
+            clients.add(client);
+            RespConnection connection = client.pipeline().get(RespConnection.class);
+            for (int sent = 0; sent < 2_500_000; sent += size) {
+                connection.push(new Reply.Bulk(new byte[size]));
+            }
+        }
+
+        assertThat(clients).filteredOn(EmbeddedChannel::isOpen).hasSizeBetween(5, 8);
+        send("long a");
+        assertThat(answers()).startsWith("$100000|");
+        clients.forEach(EmbeddedChannel::close);
+    }
+
+    @Test
+    void disconnectsClientsWhoseUnreadRepliesBlockTheLongRepliesOfOthers() {
+        List<EmbeddedChannel> clients =
+                IntStream.range(0, 21).mapToObj(i -> stalledClient()).toList();
+        clients.forEach(client -> say(client, "long a\n"));
+        send("long a");
+        assertThat(answers()).startsWith("-TRYAGAIN");
+
+        clients.forEach(client -> advance(client, 10));
+
+        assertThat(clients).filteredOn(EmbeddedChannel::isOpen).hasSize(20);
+        send("long a");
+        assertThat(answers()).startsWith("$100000|");
+        clients.forEach(EmbeddedChannel::close);
     }
 
     @Test

@@ -1,0 +1,192 @@
+package io.murmur.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.FileRegion;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the memory that all client connections of a node hold because their clients do not read fast enough.
+ *
+ * <p>Above the limit, the slowest consumers are disconnected: those with the greatest product of buffered bytes and time
+ * since their last completed write. Size alone would select a client that is just reading a large reply.
+ *
+ * <p>Thread-safe. A connection whose socket accepts its short replies at once touches no shared state.
+ */
+public final class ClientBuffers {
+
+    /** Approximate size of the objects that Netty keeps for a pending write. */
+    private static final int WRITE_OVERHEAD_BYTES = 256;
+
+    /** Between flushes, a connection reports only changes of at least this size. */
+    private static final int REPORT_STEP_BYTES = 256 << 10;
+
+    private final long maxBytes;
+    private final LongSupplier nanoClock;
+    private final Consumer<String> log;
+    private final Map<Account, Backlog> backlogs = new HashMap<>();
+    private long usedBytes;
+    private long evictions;
+
+    private record Backlog(long bytes, long sinceNanos) {
+
+        double slowness(long nowNanos) {
+            return bytes * (nowNanos - sinceNanos + 1.0);
+        }
+    }
+
+    /**
+     * @param maxBytes the limit for all connections together
+     * @param log receives a line for each disconnected client
+     */
+    public ClientBuffers(long maxBytes, LongSupplier nanoClock, Consumer<String> log) {
+        this.maxBytes = maxBytes;
+        this.nanoClock = nanoClock;
+        this.log = log;
+    }
+
+    public long maxBytes() {
+        return maxBytes;
+    }
+
+    public synchronized long usedBytes() {
+        return usedBytes;
+    }
+
+    /** Returns how many clients have been disconnected to stay within the limit. */
+    public synchronized long evictions() {
+        return evictions;
+    }
+
+    /**
+     * Counts the pending writes of a channel until it is closed. Call it on the channel's event loop.
+     *
+     * @param otherBytes returns the bytes that the connection buffers outside the channel; called on the event loop
+     */
+    public Account register(Channel channel, LongSupplier otherBytes) {
+        Account account = new Account(channel, otherBytes);
+        channel.pipeline().addFirst(account);
+        channel.closeFuture().addListener(closed -> remove(account));
+        return account;
+    }
+
+    /** Records the size of a connection's buffers, and returns the connections to close. */
+    private synchronized List<Account> resize(Account account, long bytes, boolean hasProgressed) {
+        if (account.isRemoved) {
+            return List.of();
+        }
+        long now = nanoClock.getAsLong();
+        Backlog former = backlogs.remove(account);
+        usedBytes += bytes - (former == null ? 0 : former.bytes());
+        if (bytes > 0) {
+            backlogs.put(account, new Backlog(bytes, former == null || hasProgressed ? now : former.sinceNanos()));
+        }
+        List<Account> evicted = new ArrayList<>();
+        while (usedBytes > maxBytes) {
+            Account slowest = Collections.max(
+                            backlogs.entrySet(),
+                            Comparator.comparingDouble(entry -> entry.getValue().slowness(now)))
+                    .getKey();
+            remove(slowest);
+            evicted.add(slowest);
+            evictions++;
+        }
+        return evicted;
+    }
+
+    private synchronized void remove(Account account) {
+        account.isRemoved = true;
+        Backlog backlog = backlogs.remove(account);
+        usedBytes -= backlog == null ? 0 : backlog.bytes();
+    }
+
+    /** Measures the buffers of one connection. Confined to its event loop. */
+    public final class Account extends ChannelOutboundHandlerAdapter {
+
+        private final Channel channel;
+        private final LongSupplier otherBytes;
+        private long pendingBytes;
+        private long reportedBytes;
+        private boolean isSocketFull;
+        private volatile boolean isRemoved;
+
+        private Account(Channel channel, LongSupplier otherBytes) {
+            this.channel = channel;
+            this.otherBytes = otherBytes;
+        }
+
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            if (isRemoved) {
+                // The close that another thread has requested may be queued behind many more writes.
+                context.close();
+            }
+            Object kept = isSocketFull && message instanceof ByteBuf buffer ? trim(buffer) : message;
+            long bytes = WRITE_OVERHEAD_BYTES
+                    + (kept instanceof FileRegion region ? region.count() : ((ByteBuf) kept).capacity());
+            pendingBytes += bytes;
+            context.write(kept, promise.unvoid()).addListener(done -> {
+                pendingBytes -= bytes;
+                if (reportedBytes > 0) {
+                    report(true);
+                }
+            });
+            update();
+        }
+
+        /** Replaces a mostly empty buffer, so that a short message does not hold kilobytes while it waits. */
+        private ByteBuf trim(ByteBuf buffer) {
+            if (buffer.readableBytes() >= buffer.capacity() * 3L / 4) {
+                return buffer;
+            }
+            try {
+                return channel.alloc().ioBuffer(buffer.readableBytes()).writeBytes(buffer);
+            } finally {
+                buffer.release();
+            }
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext context) {
+            context.flush();
+            isSocketFull = pendingBytes > 0;
+            report(false);
+        }
+
+        /** Applies the limit after the connection's buffers have changed. May close this or other connections. */
+        public void update() {
+            if (Math.abs(pendingBytes + otherBytes.getAsLong() - reportedBytes) >= REPORT_STEP_BYTES) {
+                report(false);
+            }
+        }
+
+        private void report(boolean hasProgressed) {
+            long bytes = pendingBytes + otherBytes.getAsLong();
+            if (bytes != reportedBytes) {
+                reportedBytes = bytes;
+                resize(this, bytes, hasProgressed).forEach(Account::evict);
+            }
+        }
+
+        /** Closes the socket without waiting for TLS to flush. Thread-safe. */
+        private void evict() {
+            log.accept(
+                    "disconnected a slow client at " + Addresses.host(channel) + ": the buffers of all clients exceed "
+                            + maxBytes + " bytes; make the client read faster, or raise -Xmx");
+            ChannelHandlerContext context = channel.pipeline().context(this);
+            if (context != null) {
+                context.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.murmur.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClientBuffersTest {
+
+    private long nowNanos;
+    private final List<String> log = new ArrayList<>();
+    private final ClientBuffers buffers = new ClientBuffers(1_000_000, () -> nowNanos, log::add);
+
+    private EmbeddedChannel stalledWith(int bytes) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        buffers.register(channel, () -> 0);
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {}
+        });
+        channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[bytes]));
+        return channel;
+    }
+
+    @Test
+    void evictsAStalledClientBeforeOneWithALargerNewReply() {
+        EmbeddedChannel small = stalledWith(1_000);
+        EmbeddedChannel stalled = stalledWith(300_000);
+        nowNanos += 1_000_000;
+        EmbeddedChannel fresh = stalledWith(800_000);
+
+        assertThat(List.of(small, stalled, fresh))
+                .filteredOn(EmbeddedChannel::isOpen)
+                .containsExactly(small, fresh);
+        assertThat(buffers.evictions()).isOne();
+        assertThat(log).singleElement().asString().contains("slow client", "1000000 bytes");
+    }
+
+    @Test
+    void releasesMemoryWhenTheClientReadsOrDisconnects() {
+        EmbeddedChannel reading = stalledWith(300_000);
+        stalledWith(300_000).close();
+        assertThat(buffers.usedBytes()).isBetween(300_000L, 301_000L);
+
+        reading.unsafe().flush();
+
+        assertThat(buffers.usedBytes()).isZero();
+    }
+
+    @Test
+    void limitsASingleReplyBeforeItIsFlushed() {
+        EmbeddedChannel channel = stalledWith(1);
+        for (int part = 0; part < 30; part++) {
+            channel.write(Unpooled.wrappedBuffer(new byte[50_000]));
+        }
+
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(buffers.usedBytes()).isZero();
+    }
+
+    @Test
+    void shortMessagesDoNotKeepTheirLargeBuffers() {
+        EmbeddedChannel channel = stalledWith(1);
+        for (int message = 0; message < 1_000; message++) {
+            channel.writeAndFlush(Unpooled.buffer(4096).writeLong(message));
+        }
+
+        assertThat(channel.isOpen()).isTrue();
+        channel.close();
+    }
+}
