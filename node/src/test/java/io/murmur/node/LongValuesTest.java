@@ -27,6 +27,12 @@ class LongValuesTest {
     /** As many bytes as all clients write at once; and a value is as large a part of it as 8 MiB are in a container of 1 GiB. */
     private static final String HEAP = "-Xmx160m";
 
+    /**
+     * The reply to a write that a node did not start because it had stalled for 1.5 s (decision 0030). A busy machine can
+     * cause this at any time. A write that times out after it was sent gets a longer message, which fails the test.
+     */
+    private static final String NOT_STARTED = "(error) TIMEOUT timeout: 0 of 2 owners answered before the deadline";
+
     @TempDir
     Path folder = Path.of("");
 
@@ -50,6 +56,13 @@ class LongValuesTest {
             for (int node = 0; node < NODES; node++) {
                 cluster.awaitReady(node);
             }
+            // A node's first write loads many classes, which can take over a second once the other clients compete for
+            // the CPU.
+            for (int node = 0; node < NODES; node++) {
+                try (RespClient client = new RespClient(cluster.respPort(node))) {
+                    writeSmallValue(client, client, "first:" + node);
+                }
+            }
             List<Thread> clients = new ArrayList<>();
             for (int client = 0; client < CLIENTS; client++) {
                 int number = client;
@@ -60,11 +73,11 @@ class LongValuesTest {
 
             try (RespClient one = new RespClient(cluster.respPort(0));
                     RespClient another = new RespClient(cluster.respPort(1))) {
+                int written = 0;
                 for (int i = 0; clients.stream().anyMatch(Thread::isAlive); i++) {
-                    String key = "small:" + i % 100;
-                    assertThat(one.ask("SET", key, "value " + i)).isEqualTo("OK");
-                    assertThat(another.ask("GET", key)).isEqualTo("\"value " + i + "\"");
+                    written += writeSmallValue(one, another, "small:" + i) ? 1 : 0;
                 }
+                assertThat(written).isPositive();
             }
             for (Thread client : clients) {
                 client.join();
@@ -73,8 +86,19 @@ class LongValuesTest {
                 assertThat(cluster.isRunning(node)).isTrue();
             }
         }
-        assertThat(answers).allMatch(answer -> answer.startsWith("(error)") && answer.contains("overloaded: "));
+        assertThat(answers)
+                .allMatch(answer -> answer.equals(NOT_STARTED)
+                        || (answer.startsWith("(error)") && answer.contains("overloaded: ")));
         assertThat(done).hasPositiveValue();
+    }
+
+    /** Writes a new key, verifies that a read agrees with the reply, and returns whether the key was written. */
+    private static boolean writeSmallValue(RespClient writer, RespClient reader, String key) throws IOException {
+        String reply = writer.ask("SET", key, key);
+        assertThat(reply).isIn("OK", NOT_STARTED);
+        boolean isWritten = reply.equals("OK");
+        assertThat(reader.ask("GET", key)).isEqualTo(isWritten ? '"' + key + '"' : "nil");
+        return isWritten;
     }
 
     private void writeAndRead(int port, int number) {
