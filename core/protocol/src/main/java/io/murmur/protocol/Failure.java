@@ -83,6 +83,9 @@ public sealed interface Failure {
     record Timeout(int acknowledged, int required, Effect effect) implements Failure {
         @Override
         public String message() {
+            if (acknowledged >= required && effect == Effect.UNKNOWN) {
+                return "timeout: the replicas answered, but could not determine whether the operation took effect; read the key before you retry";
+            }
             return "timeout: " + acknowledged + " of " + required + " owners answered before the deadline"
                     + (effect == Effect.UNKNOWN ? "; a write may yet take effect" : "");
         }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A client that hears nothing sends an operation again by way of another node, under the name that it had first. Owners keep with each cell
  * which operations it is the result of ({@link Link#operations}), and what they answered. They are asked in the first phase whether what they
  * hold is a result of those that wait; one that is gets the answer of then, and is not applied. One that has been sent again leaves its answer with
- * them even when it has changed nothing, or the former attempt could still take effect. Where a plain write has come over it, nobody
- * knows, and the outcome is unknown.
+ * them even when it has changed nothing, or the former attempt could still take effect. The outcome is unknown if a plain write has
+ * replaced a cell that may contain the operation ({@link PeerReply.History}).
  */
 final class CasBatch {
 

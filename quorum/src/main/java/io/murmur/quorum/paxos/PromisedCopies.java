@@ -86,13 +86,23 @@ final class PromisedCopies {
                         || promised.done().stream().anyMatch(done -> done.name().equals(name)));
     }
 
-    /** Returns whether an owner knows that what the key holds is no result of an operation. */
+    /** Returns whether the promises prove that an operation has not taken effect, neither in {@code current} nor in a cell that a plain write replaced. */
     boolean isKnownNotIn(Cell current, Version name) {
         return promises.stream()
                 .anyMatch(promised -> holds(promised, current)
-                        && !promised.forgotten().contains(name)
+                        && (!promised.forgotten().contains(name)
+                                || isNotAppliedBelow(promised.history().lastPlainWrite(), name))
                         && promised.done().stream()
                                 .noneMatch(done -> done.name().equals(name)));
+    }
+
+    /** Needs evidence from the whole majority, because just one of its replicas may have received the operation's result. */
+    private boolean isNotAppliedBelow(@Nullable Version plainWrite, Version name) {
+        return plainWrite != null
+                && promises.stream()
+                        .allMatch(promised -> promised.history().notApplied().stream()
+                                .anyMatch(evidence ->
+                                        evidence.name().equals(name) && !plainWrite.isAfter(evidence.below())));
     }
 
     private static boolean holds(PeerReply.Promised promised, Cell current) {

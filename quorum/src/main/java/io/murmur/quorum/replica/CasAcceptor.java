@@ -15,6 +15,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.Origin;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -53,10 +54,7 @@ public final class CasAcceptor implements Promises {
     /** What somebody may have to pass on who makes a cell of one that not all may know. */
     public static final int FEW_LINKS = 4;
 
-    /**
-     * By so much the name of an operation may be newer than the ballot it is done under. What is older than that can be no result of it; so the
-     * less this is, the fewer plain writes can have hidden one.
-     */
+    /** Maximum time by which a ballot that was promised in advance may precede the name of an operation that uses it. */
     static final long MOST_BEHIND_MILLIS = 50;
 
     private final HybridClock clock;
@@ -172,7 +170,8 @@ public final class CasAcceptor implements Promises {
         return gone != null && Long.compareUnsigned(version.timestamp(), gone[key.slot()]) <= 0;
     }
 
-    private long floor(int slot) {
+    /** Returns the greatest timestamp of a slot's ballots that this replica has forgotten, or that its former replicas promised. */
+    long floor(int slot) {
         return floors == null ? leastFloor : floors[slot];
     }
 
@@ -419,7 +418,22 @@ public final class CasAcceptor implements Promises {
 
     /** Returns whether a cell of this version, or one made of it, can be the result of an operation of this name. */
     public static boolean isFor(Version name, Version ballot) {
-        return ballot.wallMillis() >= name.wallMillis() - MOST_BEHIND_MILLIS;
+        return ballot.timestamp() >= lowestBallot(name);
+    }
+
+    /** Returns the lowest timestamp of a ballot under which the named operation can be applied. */
+    static long lowestBallot(Version name) {
+        return Version.before(Math.max(1, name.wallMillis() - MOST_BEHIND_MILLIS))
+                        .timestamp()
+                + 1;
+    }
+
+    /** Returns all known links of a key whose timestamp is at least {@code timestamp}. */
+    List<Link> linksSince(Key key, long timestamp) {
+        return lineages.getOrDefault(key, Collections.emptyNavigableMap()).values().stream()
+                .map(Known::link)
+                .takeWhile(link -> link.version().timestamp() >= timestamp)
+                .toList();
     }
 
     private void recall(Key key, Version cell, Origin operation, List<PeerReply.Done> done, List<Version> forgotten) {

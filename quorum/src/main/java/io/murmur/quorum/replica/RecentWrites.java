@@ -6,6 +6,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Origin;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -43,7 +44,25 @@ final class RecentWrites {
     /** Its client had sent it before. So whatever comes with its version is the same write, also the first attempt when that is late. */
     private static final int AGAIN = 8;
 
-    private static final int FLAGS = WON | PLAIN | UNSETTLED | AGAIN;
+    /** A copy, such as a read repair, that met a greater cell. Only {@link #arrivals} reports it. */
+    private static final int SUPERSEDED_COPY = 16;
+
+    private static final int FLAGS = WON | PLAIN | UNSETTLED | AGAIN | SUPERSEDED_COPY;
+
+    /** The part of a version that this class stores. */
+    record CellId(long timestamp, int nodeHash) {
+        static CellId of(Version version) {
+            return new CellId(version.timestamp(), version.node().hashCode());
+        }
+    }
+
+    /**
+     * The cells that have arrived for a key. A cell that arrived twice can be in both sets.
+     *
+     * @param plainWrites puts, deletes and clears, which do not depend on the previous value
+     * @param others results of atomic operations, and copies from read repair, hints and anti-entropy
+     */
+    record Arrivals(Set<CellId> plainWrites, Set<CellId> others) {}
 
     /** What is known of a write that meets a greater cell. */
     sealed interface Past {
@@ -94,7 +113,11 @@ final class RecentWrites {
     /** Those of them that their clients had sent before: as {@link #AGAIN}. */
     private final Set<Name> overtakenAgain = new LinkedHashSet<>();
 
-    RecentWrites(Clock clock, Duration maxClockDrift) {
+    private long forgottenTimestamp;
+
+    /** @param storedTimestamp the greatest timestamp that the storage held when this replica started */
+    RecentWrites(Clock clock, Duration maxClockDrift, long storedTimestamp) {
+        this.forgottenTimestamp = storedTimestamp;
         this.clock = clock;
         this.maxDriftMillis = maxClockDrift.toMillis();
         this.sinceNanos = clock.monotonicNanos();
@@ -117,6 +140,38 @@ final class RecentWrites {
     /** A cell is on its way into the store other than by a write: whether it is held then is not said, nor what was before it. */
     void passing(Key key, Version version) {
         add(key, version, 0, clock.monotonicNanos());
+    }
+
+    /** Records a copy that met a greater cell. A read that repairs with this copy may still return it. */
+    void supersededCopy(Key key, Version version, long arrivedNanos) {
+        add(key, version, SUPERSEDED_COPY, arrivedNanos);
+    }
+
+    /** Returns the timestamp above which {@link #arrivals} is complete. */
+    long forgottenTimestamp() {
+        return forgottenTimestamp;
+    }
+
+    /**
+     * Returns the arrivals for a key whose timestamp is at least {@code timestamp}.
+     *
+     * @param clearMark the key under which clears of the key's partition are written
+     */
+    Arrivals arrivals(Key key, Key clearMark, long timestamp) {
+        Arrivals arrivals = new Arrivals(new HashSet<>(), new HashSet<>());
+        collect(key, timestamp, arrivals.plainWrites(), arrivals.others());
+        collect(clearMark, timestamp, arrivals.plainWrites(), arrivals.plainWrites());
+        return arrivals;
+    }
+
+    private void collect(Key key, long timestamp, Set<CellId> plainWrites, Set<CellId> others) {
+        long name = name(key);
+        for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
+            int at = number & (keys.length - 1);
+            if (keys[at] == name && timestamps[at] >= timestamp) {
+                ((times[at] & PLAIN) != 0 ? plainWrites : others).add(new CellId(timestamps[at], nodes[at]));
+            }
+        }
     }
 
     private void noteRestamped(Name write, Version version) {
@@ -179,6 +234,7 @@ final class RecentWrites {
             grow();
         } else {
             sinceNanos = oldest;
+            forgottenTimestamp = Math.max(forgottenTimestamp, timestamps[(next - size) & (keys.length - 1)]);
             size--;
         }
     }
@@ -225,11 +281,15 @@ final class RecentWrites {
         long name = name(key);
         for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
             int at = number & (keys.length - 1);
-            if (keys[at] == name && isOf(at, version)) {
+            if (isWriteOf(at, name) && isOf(at, version)) {
                 return (times[at] & (WON | UNSETTLED)) == WON;
             }
         }
         return false;
+    }
+
+    private boolean isWriteOf(int at, long name) {
+        return keys[at] == name && (times[at] & SUPERSEDED_COPY) == 0;
     }
 
     private boolean isOf(int at, Version version) {
@@ -257,7 +317,7 @@ final class RecentWrites {
         boolean isKnown = true;
         for (int number = latestOf(name); isKept(number); number = previous[number & (keys.length - 1)]) {
             int at = number & (keys.length - 1);
-            if (keys[at] != name) {
+            if (!isWriteOf(at, name)) {
                 continue;
             }
             long time = times[at];

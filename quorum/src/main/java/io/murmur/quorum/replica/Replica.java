@@ -30,6 +30,7 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,7 @@ public final class Replica {
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
         this.ballots = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
-        this.recentWrites = new RecentWrites(clock, settings.maxClockDrift());
+        this.recentWrites = new RecentWrites(clock, settings.maxClockDrift(), greatestTimestamp);
         this.settings = settings;
         this.counters = counters;
     }
@@ -285,12 +286,32 @@ public final class Replica {
                         ballots.standing(prepare.key(), found.cell()) == PeerReply.Standing.SETTLED,
                         ballots.links(prepare.key(), prepare.since()),
                         done,
-                        forgotten);
+                        forgotten,
+                        history(prepare, found.cell()));
             }
             case ReadOutcome.Refused refused ->
                 new PeerReply.Refused(
                         prepare.id(), epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE));
         };
+    }
+
+    private PeerReply.History history(PeerRequest.Prepare prepare, @Nullable Cell held) {
+        Key key = prepare.key();
+        long forgotten = Math.max(recentWrites.forgottenTimestamp(), ballots.floor(key.slot()));
+        List<Version> retried = new ArrayList<>();
+        for (Origin operation : prepare.operations()) {
+            if (operation.again() && CasAcceptor.lowestBallot(operation.version()) > forgotten) {
+                retried.add(operation.version());
+            }
+        }
+        if (retried.isEmpty()) {
+            return PeerReply.History.NONE;
+        }
+        long since = CasAcceptor.lowestBallot(Collections.min(retried));
+        RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, clearMarkOf(key), since);
+        KeyHistory history =
+                new KeyHistory(held == null ? null : held.version(), arrivals, ballots.linksSince(key, since));
+        return history.report(retried, prepare.ballot());
     }
 
     private void accept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
@@ -405,6 +426,9 @@ public final class Replica {
                     recentWrites.won(write.key(), version, write.origin(), false, arrivedNanos);
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
+                if (write.origin() == null) {
+                    recentWrites.supersededCopy(write.key(), write.cell().version(), arrivedNanos);
+                }
                 // What stands for the forgotten dead is held by nobody.
                 boolean mayHideIt = promised != null || mayBeMissed || version.isOfNobody();
                 // Two clients have chosen the same version: what is remembered is of the other's write.
@@ -449,10 +473,14 @@ public final class Replica {
         if (ClearMark.isKey(write.key())) {
             return false;
         }
+        return recentWrites.past(clearMarkOf(write.key()), write.cell().version(), origin)
+                instanceof RecentWrites.Past.Counted;
+    }
+
+    private Key clearMarkOf(Key key) {
         Ring now = ring.current();
-        int first = now.firstSlot(now.partitionOf(write.key().slot()));
-        Key mark = ClearMark.key(write.key().cache(), first, first + now.slotsPerPartition() - 1);
-        return recentWrites.past(mark, write.cell().version(), origin) instanceof RecentWrites.Past.Counted;
+        int first = now.firstSlot(now.partitionOf(key.slot()));
+        return ClearMark.key(key.cache(), first, first + now.slotsPerPartition() - 1);
     }
 
     private PeerReply kept(long id, long epoch, boolean kept) {

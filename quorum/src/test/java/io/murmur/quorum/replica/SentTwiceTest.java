@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Done;
+import io.murmur.cluster.message.PeerReply.History;
 import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.NotApplied;
 import io.murmur.cluster.message.PeerReply.Promised;
 import io.murmur.cluster.message.PeerReply.Recalled;
 import io.murmur.cluster.message.PeerReply.WriteReply;
@@ -164,7 +166,7 @@ class SentTwiceTest {
 
     @Test
     void manyArrivalsAreRememberedAndTheOldestAreForgotten() {
-        RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500));
+        RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500), 0);
         Version first = version(NOW, SECOND);
         writes.won(KEY, first, origin(first, false), true, bench.nanos());
         for (int i = 1; i < RecentWrites.MOST; i++) {
@@ -182,7 +184,7 @@ class SentTwiceTest {
     @Test
     void arrivalsAreFoundWhetherSearchesComeOftenOrSeldom() {
         for (int every : new int[] {1, 700, RecentWrites.MOST + 1}) {
-            RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500));
+            RecentWrites writes = new RecentWrites(bench.clock(), Duration.ofMillis(500), 0);
             for (int i = 1; i <= 2 * RecentWrites.MOST + 2; i++) {
                 writes.won(Key.of("cache", "key-" + i % 5000), version(NOW + i, SECOND), null, true, bench.nanos());
                 int earlier = Math.max(1, i - 6000);
@@ -356,7 +358,8 @@ class SentTwiceTest {
                         true,
                         List.of(),
                         List.of(new Done(name, true, Bench.bytes("\u00015"))),
-                        List.of()));
+                        List.of(),
+                        History.NONE));
         Accept accept = bench.lastTo(SECOND, Accept.class);
         bench.receive(SECOND, new PeerReply.Accepted(accept.id(), 1));
 
@@ -374,7 +377,14 @@ class SentTwiceTest {
         bench.receive(
                 SECOND,
                 new Promised(
-                        bench.lastTo(SECOND, Prepare.class).id(), 1, plain, true, List.of(), List.of(), List.of(name)));
+                        bench.lastTo(SECOND, Prepare.class).id(),
+                        1,
+                        plain,
+                        true,
+                        List.of(),
+                        List.of(),
+                        List.of(name),
+                        History.NONE));
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
@@ -433,12 +443,14 @@ class SentTwiceTest {
         increment(name, false);
         Prepare first = bench.lastTo(SECOND, Prepare.class);
 
-        bench.receive(SECOND, new Promised(first.id(), 1, plain, true, List.of(), List.of(), List.of(name)));
+        bench.receive(
+                SECOND, new Promised(first.id(), 1, plain, true, List.of(), List.of(), List.of(name), History.NONE));
 
         Prepare second = bench.lastTo(SECOND, Prepare.class);
         assertThat(second.id()).isNotEqualTo(first.id());
         assertThat(second.operations()).extracting(Origin::again).containsExactly(true);
-        bench.receive(SECOND, new Promised(second.id(), 1, plain, true, List.of(), List.of(), List.of(name)));
+        bench.receive(
+                SECOND, new Promised(second.id(), 1, plain, true, List.of(), List.of(), List.of(name), History.NONE));
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
 
@@ -478,12 +490,81 @@ class SentTwiceTest {
         assertThat(forgotten(name)).containsExactly(name);
     }
 
+    @Test
+    void historyReportsSupersededCopyBecauseAReadMayReturnIt() {
+        Version name = version(NOW - 30, SECOND);
+        Version copy = version(NOW - 20, SECOND);
+        Version put = version(NOW - 10, THIRD);
+        write(cell(put), origin(put, false));
+        assertThat(notAppliedBelow(name)).isGreaterThan(put);
+
+        write(cell(copy), null);
+
+        assertThat(notAppliedBelow(name)).isLessThanOrEqualTo(copy);
+    }
+
+    @Test
+    void historyReportsUnknownAncestorOfOverwrittenCell() {
+        Version missed = version(NOW - 20, SECOND);
+        Version accepted = version(NOW - 15, SECOND);
+        Version put = version(NOW - 10, THIRD);
+        accept(accepted, new Link(accepted, missed));
+        write(cell(put), origin(put, false));
+
+        assertThat(notAppliedBelow(version(NOW - 30, SECOND))).isEqualTo(missed);
+    }
+
+    @Test
+    void historyIgnoresRejectedProposal() {
+        Version name = version(NOW - 5, SECOND);
+        Version staleBallot = version(NOW - 20, SECOND);
+        Version put = version(NOW - 10, THIRD);
+        write(cell(put), origin(put, false));
+        accept(staleBallot, new Link(staleBallot, null, List.of(new Done(name, true, null))));
+
+        assertThat(notAppliedBelow(name)).isGreaterThan(put);
+    }
+
+    @Test
+    void historyIsWithheldOnceArrivalsAreForgotten() {
+        write(cell(version(NOW - 20, SECOND)), null);
+        bench.pass(Duration.ofSeconds(5));
+        Version put = version(NOW - 10, THIRD);
+        for (int i = 0; i < RecentWrites.LEAST; i++) {
+            write(cell(put), origin(put, false));
+        }
+
+        assertThat(prepareRetry(version(NOW - 30, SECOND)).history()).isEqualTo(History.NONE);
+    }
+
+    @Test
+    void outcomeIsUnknownIfOneReplicaMayHaveReceivedTheOverwrittenResult() {
+        Version name = version(NOW - 30, SECOND);
+        Version put = version(NOW - 10, THIRD);
+        write(cell(put), origin(put, false));
+        increment(name, true);
+        History history = new History(put, List.of(new NotApplied(name, version(NOW - 20, SECOND))));
+
+        long id = bench.lastTo(SECOND, Prepare.class).id();
+        bench.receive(SECOND, new Promised(id, 1, cell(put), true, List.of(), List.of(), List.of(name), history));
+
+        assertThat(bench.failure(Failure.Timeout.class).message()).contains("could not determine whether");
+    }
+
+    private Version notAppliedBelow(Version name) {
+        return prepareRetry(name).history().notApplied().getFirst().below();
+    }
+
     private List<Version> forgotten(Version name) {
+        return prepareRetry(name).forgotten();
+    }
+
+    private Promised prepareRetry(Version name) {
         lastId += 256;
         Version ballot = version(NOW + lastId / 256, THIRD);
         List<Origin> asked = List.of(origin(name, true));
         bench.receive(THIRD, new Prepare(lastId, 1, bench.inFiveSeconds(), KEY, ballot, null, asked));
-        return ((Promised) bench.sent.get(bench.sent.size() - 1).message()).forgotten();
+        return (Promised) bench.sent.getLast().message();
     }
 
     /** Its name is by another's clock. */

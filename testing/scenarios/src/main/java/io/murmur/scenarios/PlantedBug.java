@@ -829,6 +829,29 @@ enum PlantedBug {
         }
     },
 
+    /** Replicas give no evidence about the cells that preceded the last plain write. */
+    OMIT_KEY_HISTORY(Scenario.ATOMIC) {
+        @Override
+        void inReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(reply instanceof PeerReply.Promised promised ? withEvidence(promised, List.of()) : reply);
+        }
+    },
+
+    /** Replicas state that a retried operation was not applied, even if a plain write has replaced its result. */
+    IGNORE_OVERWRITTEN_RESULTS(Scenario.ATOMIC) {
+        @Override
+        void inReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            if (request instanceof PeerRequest.Prepare prepare && reply instanceof PeerReply.Promised promised) {
+                List<PeerReply.NotApplied> evidence = prepare.operations().stream()
+                        .map(operation -> new PeerReply.NotApplied(operation.version(), prepare.ballot()))
+                        .toList();
+                callback.accept(withEvidence(promised, evidence));
+            } else {
+                callback.accept(reply);
+            }
+        }
+    },
+
     /** Operations of several clients have the same name when they begin within the same 16 ms. */
     NAME_OPERATIONS_BY_THE_TIME_ALONE(Scenario.ATOMIC) {
         @Override
@@ -1198,6 +1221,18 @@ enum PlantedBug {
     /** What a replica is to answer to another coordinator's request. */
     void inReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> then) {
         then.accept(reply);
+    }
+
+    private static PeerReply withEvidence(PeerReply.Promised promised, List<PeerReply.NotApplied> evidence) {
+        return new PeerReply.Promised(
+                promised.id(),
+                promised.epoch(),
+                promised.cell(),
+                promised.settled(),
+                promised.links(),
+                promised.done(),
+                promised.forgotten(),
+                new PeerReply.History(promised.history().lastPlainWrite(), evidence));
     }
 
     private static @Nullable Level oneLess(@Nullable Level asked, Key key, NodeEnvironment environment) {

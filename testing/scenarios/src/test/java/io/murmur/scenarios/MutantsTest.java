@@ -41,6 +41,9 @@ class MutantsTest {
     static Set<PlantedBug> mutants() {
         return EnumSet.complementOf(EnumSet.of(
                 PlantedBug.NONE,
+                // Killed by RetriedOperationTest.
+                PlantedBug.OMIT_KEY_HISTORY,
+                PlantedBug.IGNORE_OVERWRITTEN_RESULTS,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
                 // Killed by DurablePromiseTest.

@@ -76,6 +76,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * @param links what is known of which cell was made of which, the latest first; at most {@link #MAX_LINKS}
      * @param done of the operations asked about, those that the cell, or one that it was made of, is the result of
      * @param forgotten of the operations asked about, those of which nobody here knows that
+     * @param history evidence about the retried operations that reaches back beyond the last plain write
      */
     record Promised(
             long id,
@@ -84,14 +85,30 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             boolean settled,
             List<Link> links,
             List<Done> done,
-            List<Version> forgotten)
+            List<Version> forgotten,
+            History history)
             implements PeerReply {
 
         /** When no operation was asked about that is known. */
         public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<Link> links) {
-            this(id, epoch, cell, settled, links, List.of(), List.of());
+            this(id, epoch, cell, settled, links, List.of(), List.of(), History.NONE);
         }
     }
+
+    /**
+     * A replica's evidence that retried operations were not applied before a plain write replaced the value.
+     *
+     * @param lastPlainWrite the version of the plain write, clear or eviction at which the lineage of the replica's cell ends, or null if unknown
+     * @param notApplied at most {@link PeerRequest#MAX_OPERATIONS} entries; the replica has no evidence about other operations
+     */
+    record History(@Nullable Version lastPlainWrite, List<NotApplied> notApplied) {
+
+        /** No evidence. */
+        public static final History NONE = new History(null, List.of());
+    }
+
+    /** States that a replica has received no cell with a version lower than {@code below} that may contain the operation {@code name}. */
+    record NotApplied(Version name, Version below) {}
 
     /** To Accept: the cell is held durably, and so is the promise that came with it. */
     record Accepted(long id, long epoch) implements PeerReply {}

@@ -117,6 +117,7 @@ final class PeerCodec {
             for (Version operation : m.forgotten()) {
                 CellCodec.writeVersion(out, operation);
             }
+            writeHistory(out, m.history());
         } else if (reply instanceof PeerReply.Accepted m) {
             HeaderCodec.writeReply(out, ACCEPTED, m);
         } else if (reply instanceof PeerReply.BallotRejected m) {
@@ -191,7 +192,8 @@ final class PeerCodec {
                         in.readBoolean(),
                         readLinks(in),
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readDone),
-                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion));
+                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
+                        readHistory(in));
             case ACCEPTED -> new PeerReply.Accepted(id, epoch);
             case OUTBID -> new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in));
             case KEPT -> new PeerReply.HintStored(id, epoch);
@@ -211,6 +213,24 @@ final class PeerCodec {
             throw new MalformedException("unknown standing: " + code);
         }
         return STANDINGS.get(code);
+    }
+
+    private static void writeHistory(WireWriter out, PeerReply.History history) {
+        FieldCodec.writeOptionalVersion(out, history.lastPlainWrite());
+        out.writeCount(history.notApplied().size(), PeerRequest.MAX_OPERATIONS);
+        for (PeerReply.NotApplied evidence : history.notApplied()) {
+            CellCodec.writeVersion(out, evidence.name());
+            CellCodec.writeVersion(out, evidence.below());
+        }
+    }
+
+    private static PeerReply.History readHistory(WireReader in) {
+        return new PeerReply.History(
+                FieldCodec.readOptionalVersion(in),
+                FieldCodec.readList(
+                        in,
+                        PeerRequest.MAX_OPERATIONS,
+                        from -> new PeerReply.NotApplied(CellCodec.readVersion(from), CellCodec.readVersion(from))));
     }
 
     private static void writeLinks(WireWriter out, List<PeerReply.Link> links) {

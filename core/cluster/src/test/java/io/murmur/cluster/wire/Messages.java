@@ -301,7 +301,8 @@ final class Messages {
                                 booleans(),
                                 links(),
                                 operationsDone(),
-                                versions().list().ofMaxSize(3))
+                                versions().list().ofMaxSize(3),
+                                histories())
                         .as(PeerReply.Promised::new));
         kinds.put(
                 PeerReply.Accepted.class, Combinators.combine(longs(), longs()).as(PeerReply.Accepted::new));
@@ -965,5 +966,12 @@ final class Messages {
                 .withCharRange(' ', '\uD7FF')
                 .withCharRange('\uE000', '\uFFFF')
                 .ofMaxLength(mostCharacters);
+    }
+
+    private static Arbitrary<PeerReply.History> histories() {
+        Arbitrary<PeerReply.NotApplied> evidence =
+                Combinators.combine(versions(), versions()).as(PeerReply.NotApplied::new);
+        return Combinators.combine(versions().injectNull(0.3), evidence.list().ofMaxSize(3))
+                .as(PeerReply.History::new);
     }
 }

@@ -1,0 +1,105 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.quorum.replica.RecentWrites.CellId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines which of the cells that a replica has recently received for a key may contain a retried atomic operation.
+ *
+ * <p>The lineage of a cell ends at the last plain write, so it does not show whether an operation was applied before that
+ * write. However, no client can observe a result until a majority of the replicas has received it, or a cell derived from
+ * it. If no replica of a majority has received such a cell below the plain write, the operation has not taken effect and
+ * can be applied now. The promise of that majority prevents a late cell from counting.
+ *
+ * <p>An instance answers one prepare request. Not thread-safe.
+ */
+final class KeyHistory {
+
+    private final Set<CellId> plainWrites;
+    private final Map<CellId, Link> links = new HashMap<>();
+    private final Set<CellId> visited = new HashSet<>();
+
+    /** For each operation name, the lowest cell that resulted from the operation. */
+    private final Map<Version, Version> firstResults = new HashMap<>();
+
+    /** Cells of unknown origin, which may contain any operation. */
+    private final NavigableSet<Version> untraced = new TreeSet<>();
+
+    private final @Nullable Version lastPlainWrite;
+
+    /**
+     * @param held the version of the cell that the replica holds, or null if it holds none
+     * @param lineage the atomic operations on the key that the replica knows, whether or not it accepted them
+     */
+    KeyHistory(@Nullable Version held, RecentWrites.Arrivals arrivals, List<Link> lineage) {
+        plainWrites = arrivals.plainWrites();
+        lineage.forEach(link -> links.put(CellId.of(link.version()), link));
+        lastPlainWrite = trace(held);
+        for (CellId cell : arrivals.others()) {
+            Link link = links.get(cell);
+            if (link != null) {
+                trace(link.version());
+            }
+        }
+        for (CellId cell : arrivals.others()) {
+            if (!visited.contains(cell) && !plainWrites.contains(cell)) {
+                untraced.add(lowestVersion(cell.timestamp()));
+            }
+        }
+    }
+
+    /** Records a cell and its ancestors, and returns the plain write at which they end, or null if none is reached. */
+    private @Nullable Version trace(@Nullable Version start) {
+        Version cell = start;
+        while (cell != null && visited.add(CellId.of(cell))) {
+            Link link = links.get(CellId.of(cell));
+            if (link == null) {
+                if (cell.isOfNobody() || plainWrites.contains(CellId.of(cell))) {
+                    return cell;
+                }
+                untraced.add(cell);
+                return null;
+            }
+            for (PeerReply.Done operation : link.operations()) {
+                firstResults.merge(operation.name(), cell, KeyHistory::lower);
+            }
+            cell = link.basis();
+        }
+        return null;
+    }
+
+    /**
+     * Returns the replica's evidence about some operations.
+     *
+     * @param operations the names of operations for which the arrivals and the lineage reach back far enough
+     * @param ballot the ballot that is being promised
+     */
+    PeerReply.History report(List<Version> operations, Version ballot) {
+        List<PeerReply.NotApplied> notApplied = new ArrayList<>();
+        for (Version name : operations) {
+            Version firstUntraced = untraced.ceiling(lowestVersion(CasAcceptor.lowestBallot(name)));
+            notApplied.add(new PeerReply.NotApplied(name, lower(lower(ballot, firstResults.get(name)), firstUntraced)));
+        }
+        return new PeerReply.History(lastPlainWrite, notApplied);
+    }
+
+    private static Version lowestVersion(long timestamp) {
+        return new Version(timestamp, new NodeId(0, 0));
+    }
+
+    private static Version lower(Version one, @Nullable Version other) {
+        return other != null && one.isAfter(other) ? other : one;
+    }
+}
