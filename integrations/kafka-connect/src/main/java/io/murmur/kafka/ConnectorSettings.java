@@ -25,6 +25,7 @@ final class ConnectorSettings extends AbstractConfig {
     static final String KEY = "murmur.key";
     static final String MODE = "murmur.mode";
     static final String ENVELOPE = "murmur.envelope";
+    static final String UNCERTAIN_KEYS = "murmur.uncertain.keys";
     private static final String SEEDS = "murmur.seeds";
     private static final String TLS = "murmur.tls";
     private static final String TRUST = "murmur.tls.trust";
@@ -64,7 +65,7 @@ final class ConnectorSettings extends AbstractConfig {
                 .define(
                         MODE,
                         ConfigDef.Type.STRING,
-                        "refresh",
+                        "invalidate",
                         ValidString.in("refresh", "invalidate"),
                         Importance.HIGH,
                         "Whether a record's value is put, or its key is deleted.")
@@ -74,7 +75,14 @@ final class ConnectorSettings extends AbstractConfig {
                         "none",
                         ValidString.in("none", "debezium"),
                         Importance.HIGH,
-                        "Whether values are change events of Debezium.");
+                        "Whether values are change events of Debezium.")
+                .define(
+                        UNCERTAIN_KEYS,
+                        ConfigDef.Type.STRING,
+                        "fail",
+                        ValidString.in("fail", "clear", "trust"),
+                        Importance.MEDIUM,
+                        "The action for a change event whose cache key is uncertain: fail the task, clear the whole cache, or trust that null, zero and default values in the old row are real.");
     }
 
     private static ConfigDef common() {

@@ -1,9 +1,14 @@
 package io.murmur.kafka;
 
 import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -29,40 +34,71 @@ record KeyTemplate(List<String> parts) {
         return new KeyTemplate(List.of(text.split("[<>]")));
     }
 
-    /** Returns whether a key cannot be made without the record's value. */
-    boolean needsValue() {
-        return IntStream.range(0, parts.size())
-                .anyMatch(i -> i % 2 == 1 && parts.get(i).startsWith("value"));
+    /** Returns whether a placeholder refers to a part of the record, which is {@code "key"} or {@code "value"}. */
+    boolean uses(String part) {
+        return placeholders().anyMatch(placeholder -> placeholder.startsWith(part));
+    }
+
+    /** Returns the data of each placeholder, with {@code value} as the data of {@code <value>}. */
+    Map<String, ConnectData> resolve(SinkRecord record, ConnectData value) {
+        Map<String, ConnectData> resolved = new LinkedHashMap<>();
+        placeholders().forEach(placeholder -> resolved.put(placeholder, find(placeholder, record, value)));
+        return resolved;
     }
 
     /**
-     * Returns the key of a record.
+     * Returns the cache key of a record, with {@code value} as the data of {@code <value>}.
      *
-     * @param value what {@code <value>} stands for
-     * @throws DataException when a placeholder stands for nothing
+     * @throws DataException if a placeholder's data is missing or has a type that is unsuitable for keys
      */
-    byte[] fill(SinkRecord record, @Nullable Object value) {
+    byte[] fill(SinkRecord record, ConnectData value) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         for (int i = 0; i < parts.size(); i++) {
-            key.writeBytes(ConnectData.bytes(i % 2 == 0 ? parts.get(i) : find(parts.get(i), record, value)));
+            String part = parts.get(i);
+            key.writeBytes(
+                    i % 2 == 0 ? part.getBytes(StandardCharsets.UTF_8) : encode(part, find(part, record, value)));
         }
         return key.toByteArray();
     }
 
-    private static Object find(String placeholder, SinkRecord record, @Nullable Object value) {
+    private Stream<String> placeholders() {
+        return IntStream.range(0, parts.size() / 2).mapToObj(i -> parts.get(2 * i + 1));
+    }
+
+    private static ConnectData find(String placeholder, SinkRecord record, ConnectData value) {
         String[] path = placeholder.split("\\.");
-        Object found = switch (path[0]) {
-            case "topic" -> record.topic();
-            case "key" -> record.key();
+        ConnectData found = switch (path[0]) {
+            case "topic" -> new ConnectData(null, record.topic());
+            case "key" -> ConnectData.keyOf(record);
             default -> value;
         };
         for (int i = 1; i < path.length; i++) {
-            found = ConnectData.field(found, path[i]);
+            found = found.field(path[i]);
         }
-        if (found == null) {
+        return found;
+    }
+
+    private static byte[] encode(String placeholder, ConnectData data) {
+        if (data.value() == null) {
             throw new DataException(
                     "the record has no <" + placeholder + ">, which " + ConnectorSettings.KEY + " needs");
         }
-        return found;
+        requireKeyType(placeholder, data);
+        return data.bytes();
+    }
+
+    /** Rejects types that an application would format differently, so that its keys would never be invalidated. */
+    private static void requireKeyType(String placeholder, ConnectData data) {
+        Object plain = data.plain();
+        if (plain instanceof String || plain instanceof BigDecimal) {
+            return;
+        }
+        boolean isFloat = plain instanceof Double || plain instanceof Float;
+        if (isFloat || data.typeName().startsWith("io.debezium.")) {
+            throw new DataException("<" + placeholder + "> has the type " + (isFloat ? "float" : data.typeName())
+                    + ", which has no standard format in a key; use another field in " + ConnectorSettings.KEY
+                    + ", or leave Debezium's decimal.handling.mode and time.precision.mode at their defaults");
+        }
+        data.fields().forEach(field -> requireKeyType(placeholder + "." + field.name(), data.field(field.name())));
     }
 }

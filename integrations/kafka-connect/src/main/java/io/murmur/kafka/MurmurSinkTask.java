@@ -15,15 +15,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Task that writes records to a cache. All of them are at a quorum when {@link #put} returns, so Connect commits no offset of a record that could be lost. */
 public final class MurmurSinkTask extends SinkTask {
 
+    private static final Logger LOG = LoggerFactory.getLogger(MurmurSinkTask.class);
     private static final CallOptions QUORUM = CallOptions.at(ConsistencyLevel.QUORUM);
     private static final int AT_ONCE = 256;
     private static final long RETRY_MILLIS = 1000;
@@ -32,7 +37,11 @@ public final class MurmurSinkTask extends SinkTask {
 
     private final Map<ByteBuffer, Write> unwritten = new LinkedHashMap<>();
 
-    private record Target(MurmurClient client, Cache<byte[], byte[]> cache, RecordMapping mapping) {}
+    /** Why the cache must be cleared before the next writes, or null. Records of one batch share a clear. */
+    private @Nullable String clearReason;
+
+    private record Target(
+            MurmurClient client, Cache<byte[], byte[]> cache, RecordMapping mapping, boolean clearsIfUncertain) {}
 
     private record Write(SinkRecord record, RecordMapping.KeyState state) {}
 
@@ -48,7 +57,25 @@ public final class MurmurSinkTask extends SinkTask {
         target = new Target(
                 client,
                 client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.stored()),
-                RecordMapping.of(settings));
+                RecordMapping.of(settings),
+                settings.getString(ConnectorSettings.UNCERTAIN_KEYS).equals("clear"));
+    }
+
+    /**
+     * Checks that change events arrive in order if their rows are stored.
+     *
+     * @throws ConnectException if the task refreshes rows from a Debezium topic that has several partitions
+     */
+    @Override
+    public void open(Collection<TopicPartition> partitions) {
+        RecordMapping mapping = Objects.requireNonNull(target).mapping;
+        for (TopicPartition partition : partitions) {
+            if (mapping.isDebezium() && mapping.refreshes() && partition.partition() > 0) {
+                throw new ConnectException("topic " + partition.topic()
+                        + " has several partitions, so rows could be cached after the TRUNCATE that removed them; set "
+                        + ConnectorSettings.MODE + "=invalidate, or use a topic with one partition");
+            }
+        }
     }
 
     @Override
@@ -61,6 +88,7 @@ public final class MurmurSinkTask extends SinkTask {
             context.timeout(RETRY_MILLIS);
             throw ConnectorSettings.forConnect(e);
         } finally {
+            clearReason = null;
             unwritten.clear();
         }
     }
@@ -68,22 +96,52 @@ public final class MurmurSinkTask extends SinkTask {
     private void take(Target to, SinkRecord record) {
         try {
             if (to.mapping.clears(record)) {
-                unwritten.clear();
-                to.cache.blocking().clear();
+                scheduleClear(position(record) + ": the table was truncated");
             }
             to.mapping
                     .states(record)
                     .forEach(state -> unwritten.put(ByteBuffer.wrap(state.key()), new Write(record, state)));
         } catch (DataException e) {
-            refuse(record, e);
+            onUnmappedRecord(to, record, e);
         }
         if (unwritten.size() >= AT_ONCE) {
             write(to.cache);
         }
     }
 
+    private void onUnmappedRecord(Target to, SinkRecord record, DataException cause) {
+        String reason = position(record) + ": " + cause.getMessage();
+        boolean isChange = to.mapping.isDebezium() && (record.value() == null || ChangeEvent.isChangeEvent(record));
+        if (!isChange) {
+            refuse(record, cause);
+        } else if (to.clearsIfUncertain) {
+            scheduleClear(reason);
+        } else {
+            // Sending the event to the dead letter queue would leave a stale entry while the task appears healthy.
+            write(to.cache);
+            throw new ConnectException(
+                    reason + ". To continue past such events by clearing the whole cache, set "
+                            + ConnectorSettings.UNCERTAIN_KEYS + "=clear",
+                    cause);
+        }
+    }
+
+    private void scheduleClear(String reason) {
+        unwritten.clear();
+        clearReason = reason;
+    }
+
+    private static String position(SinkRecord record) {
+        return "record " + record.kafkaOffset() + " of " + record.topic() + "-" + record.kafkaPartition();
+    }
+
     /** Each key is there once, so their order does not matter. */
     private void write(Cache<byte[], byte[]> cache) {
+        if (clearReason != null) {
+            LOG.warn("Clearing the whole cache because of {}", clearReason);
+            cache.blocking().clear();
+            clearReason = null;
+        }
         List<Write> writes = List.copyOf(unwritten.values());
         unwritten.clear();
         List<CompletableFuture<Receipt>> calls =
@@ -121,7 +179,7 @@ public final class MurmurSinkTask extends SinkTask {
         ErrantRecordReporter reporter = context.errantRecordReporter();
         if (reporter == null) {
             throw new DataException(
-                    "record " + record.kafkaOffset() + " of " + record.topic() + "-" + record.kafkaPartition() + ": "
+                    position(record) + ": "
                             + why.getMessage()
                             + "; to go past such records set errors.tolerance=all and a dead letter queue",
                     why);

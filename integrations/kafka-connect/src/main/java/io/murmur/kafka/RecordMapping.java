@@ -1,27 +1,20 @@
 package io.murmur.kafka;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rule of what a record does to a cache. Pure.
+ * Translates records into cache writes. Stateless.
  *
- * @param refreshes whether values are put; else keys are deleted
- * @param isDebezium whether values are change events, with a row {@code before} and {@code after}
+ * @param refreshes whether values are stored; otherwise keys are deleted
+ * @param isDebezium whether values are {@linkplain ChangeEvent change events}
+ * @param trustsOldValues whether old column values are used even if they look like substitutes
  */
-record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium) {
-
-    /** Stands for a long column that an update has not changed, and that PostgreSQL therefore does not send. */
-    private static final String UNAVAILABLE = "__debezium_unavailable_value";
-
-    /** The same in a column of bytes. */
-    private static final String UNAVAILABLE_BYTES =
-            Base64.getEncoder().encodeToString(UNAVAILABLE.getBytes(StandardCharsets.UTF_8));
+record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium, boolean trustsOldValues) {
 
     /** @param value null when the key is to be deleted */
     record KeyState(byte[] key, byte @Nullable [] value) {}
@@ -30,57 +23,99 @@ record RecordMapping(KeyTemplate template, boolean refreshes, boolean isDebezium
         return new RecordMapping(
                 KeyTemplate.parse(settings.getString(ConnectorSettings.KEY)),
                 settings.getString(ConnectorSettings.MODE).equals("refresh"),
-                settings.getString(ConnectorSettings.ENVELOPE).equals("debezium"));
+                settings.getString(ConnectorSettings.ENVELOPE).equals("debezium"),
+                settings.getString(ConnectorSettings.UNCERTAIN_KEYS).equals("trust"));
     }
 
     /** Returns whether a record says that its table was truncated. */
     boolean clears(SinkRecord record) {
-        return isDebezium && "t".equals(ConnectData.field(record.value(), "op"));
+        return isDebezium && new ChangeEvent(record).operation().equals("t");
     }
 
     /**
-     * Returns what keys are to hold, in this order.
+     * Returns the writes for a record, in order.
      *
-     * @throws DataException when the record does not fit the settings
+     * @throws DataException if the record does not match the settings, or its cache keys are uncertain
      */
     List<KeyState> states(SinkRecord record) {
-        Object value = record.value();
-        if (!isDebezium) {
-            return List.of(state(record, value));
+        ConnectData value = ConnectData.valueOf(record);
+        if (value.value() == null) {
+            // Debezium's preceding event has deleted the key, unless the topic was compacted.
+            return isDebezium && template.uses("value")
+                    ? List.of()
+                    : List.of(new KeyState(template.fill(record, value), null));
         }
-        if (value == null) {
-            // The event before it has deleted the key, unless the topic was compacted.
-            return template.needsValue() ? List.of() : List.of(state(record, null));
+        if (ChangeEvent.isChangeEvent(record) != isDebezium) {
+            throw new DataException(
+                    isDebezium
+                            ? "the value is not a Debezium change event; check value.converter and transforms, or set "
+                                    + ConnectorSettings.ENVELOPE + "=none"
+                            : "the value is a Debezium change event; set " + ConnectorSettings.ENVELOPE + "=debezium");
         }
-        return switch (String.valueOf(ConnectData.field(value, "op"))) {
-            case "c", "r" -> List.of(state(record, ConnectData.field(value, "after")));
-            case "u" -> List.of(former(record), state(record, ConnectData.field(value, "after")));
-            case "d" -> List.of(former(record));
-            case "t", "m" -> List.of();
-            default ->
-                throw new DataException("this is no change event of Debezium; check the value converter, or set "
-                        + ConnectorSettings.ENVELOPE + "=none");
+        return isDebezium
+                ? eventStates(new ChangeEvent(record)).toList()
+                : List.of(new KeyState(template.fill(record, value), refreshes ? value.bytes() : null));
+    }
+
+    private Stream<KeyState> eventStates(ChangeEvent event) {
+        return switch (event.operation()) {
+            case "c", "r" -> newRow(event);
+            case "u" -> template.uses("value") ? Stream.concat(oldRow(event), newRow(event)) : newRow(event);
+            case "d" -> oldRow(event);
+            case "t", "m" -> Stream.empty();
+            default -> throw new DataException("the change event has the unknown operation " + event.operation());
         };
     }
 
-    /** An update may give a row another key. */
-    private KeyState former(SinkRecord record) {
-        Object before = ConnectData.field(record.value(), "before");
-        if (before == null && template.needsValue()) {
-            throw new DataException("the event lacks the row as it was; use <key.FIELD> in " + ConnectorSettings.KEY
-                    + ", or give the table REPLICA IDENTITY FULL");
+    private Stream<KeyState> oldRow(ChangeEvent event) {
+        if (event.before().value() == null && template.uses("value")) {
+            throw new DataException(
+                    "the event lacks the old row; give the table REPLICA IDENTITY FULL, or use only <key.FIELD> in "
+                            + ConnectorSettings.KEY);
         }
-        return new KeyState(template.fill(record, before), null);
+        Stream<KeyState> deletion = rowState(event.record(), event.before(), null);
+        if (!trustsOldValues && event.mayLackOldColumns()) {
+            template.resolve(event.record(), event.before()).forEach((placeholder, column) -> {
+                if (ChangeEvent.mayBeSubstitute(column)) {
+                    throw new DataException("the old value of <" + placeholder
+                            + "> is null, empty, zero or the column's default, which Debezium also sends for a column"
+                            + " that PostgreSQL omitted; give the table REPLICA IDENTITY FULL, or, if the replica"
+                            + " identity already includes the column, set " + ConnectorSettings.UNCERTAIN_KEYS
+                            + "=trust");
+                }
+            });
+        }
+        return deletion;
     }
 
-    private KeyState state(SinkRecord record, @Nullable Object row) {
-        byte[] value = refreshes && row != null ? ConnectData.bytes(row) : null;
-        return new KeyState(template.fill(record, row), value != null && isWhole(value) ? value : null);
+    private Stream<KeyState> newRow(ChangeEvent event) {
+        ConnectData row = event.after();
+        byte[] value = refreshes && row.value() != null && !event.mayLackNewColumns() ? row.bytes() : null;
+        return rowState(event.record(), row, value == null || ChangeEvent.hasUnavailableMarker(value) ? null : value);
     }
 
-    private boolean isWhole(byte[] row) {
-        return !isDebezium
-                || Stream.of(UNAVAILABLE, UNAVAILABLE_BYTES)
-                        .noneMatch(new String(row, StandardCharsets.UTF_8)::contains);
+    /** Returns the write for a row, or none if a column of its cache key is NULL. */
+    private Stream<KeyState> rowState(SinkRecord record, ConnectData row, byte @Nullable [] value) {
+        requireSchema("value", record.value());
+        if (template.uses("key")) {
+            if (record.key() == null) {
+                throw new DataException(
+                        "the event has no key; give the table a primary key, or use only <value.FIELD> in "
+                                + ConnectorSettings.KEY);
+            }
+            requireSchema("key", record.key());
+        }
+        boolean hasNullColumn = template.resolve(record, row).values().stream()
+                .anyMatch(column -> column.schema() != null && column.value() == null);
+        return hasNullColumn ? Stream.empty() : Stream.of(new KeyState(template.fill(record, row), value));
+    }
+
+    private static void requireSchema(String part, Object data) {
+        if (!(data instanceof Struct)) {
+            throw new DataException(
+                    "the event's " + part + " is not a struct with a schema, so its column types are unknown;"
+                            + " give Debezium and this connector a converter with schemas, such as JsonConverter with "
+                            + part + ".converter.schemas.enable=true");
+        }
     }
 }

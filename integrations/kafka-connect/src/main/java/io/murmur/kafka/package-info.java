@@ -6,6 +6,7 @@
  *   <li>{@link io.murmur.kafka.MurmurSourceConnector}, {@link io.murmur.kafka.MurmurSourceTask}: from a cache to a topic.
  *   <li>{@link io.murmur.kafka.MurmurSinkConnector}, {@link io.murmur.kafka.MurmurSinkTask}: from topics to a cache.
  *   <li>{@link io.murmur.kafka.RecordMapping}, {@link io.murmur.kafka.KeyTemplate}, {@link io.murmur.kafka.ConnectData}: what a record does to which key.
+ *   <li>{@link io.murmur.kafka.ChangeEvent}: which values of a Debezium event are reliable.
  * </ul>
  */
 @NullMarked

@@ -8,9 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Time;
+import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +27,11 @@ class RecordMappingTest {
     private static final Map<String, Object> ID = Map.of("id", 7);
 
     private static RecordMapping plain(String key) {
-        return new RecordMapping(KeyTemplate.parse(key), true, false);
+        return new RecordMapping(KeyTemplate.parse(key), true, false, false);
     }
 
     private static RecordMapping debezium(String key) {
-        return new RecordMapping(KeyTemplate.parse(key), true, true);
+        return new RecordMapping(KeyTemplate.parse(key), true, true, false);
     }
 
     private static List<String> states(RecordMapping mapping, Object key, @Nullable Object value) {
@@ -59,11 +62,23 @@ class RecordMappingTest {
     }
 
     @Test
-    void aRowThatGetsAnotherKeyLeavesItsFormerOne() {
-        Object renamed = Map.of("op", "u", "before", Map.of("name", "a"), "after", Map.of("name", "b"));
-        assertThat(states(debezium("<value.name>"), ID, renamed)).containsExactly("a=gone", "b={\"name\":\"b\"}");
-        assertThatThrownBy(() -> states(debezium("<value.id>"), ID, Map.of("op", "u", "after", ID)))
-                .hasMessageContaining("REPLICA IDENTITY FULL");
+    void formatsConnectDatesAndTimesAsIsoText() {
+        Struct key = new Struct(SchemaBuilder.struct()
+                        .field("date", Date.SCHEMA)
+                        .field("time", Time.SCHEMA)
+                        .field("both", Timestamp.SCHEMA))
+                .put("date", Date.toLogical(Date.SCHEMA, -1))
+                .put("time", Time.toLogical(Time.SCHEMA, 1500))
+                .put("both", Timestamp.toLogical(Timestamp.SCHEMA, -1));
+        assertThat(states(plain("<key.date> <key.time> <key.both>"), key, null))
+                .containsExactly("1969-12-31 00:00:01.5 1969-12-31T23:59:59.999=gone");
+    }
+
+    @Test
+    void rejectsChangeEventWithoutEnvelopeSetting() {
+        assertThatThrownBy(() -> plain("<key.id>")
+                        .states(RecordedEvents.of("DELETE FROM items_index").getFirst()))
+                .hasMessageContaining("murmur.envelope=debezium");
     }
 
     @Test
@@ -79,7 +94,7 @@ class RecordMappingTest {
                 .hasMessageContaining("no <key.name>");
         assertThatThrownBy(() -> states(debezium("<key>"), ID, "x"))
                 .isInstanceOf(DataException.class)
-                .hasMessageContaining("no change event");
+                .hasMessageContaining("not a Debezium change event");
     }
 
     @ParameterizedTest

@@ -10,6 +10,8 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,17 +33,22 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive of the connectors in a worker that has none of Murmur's classes, between a broker, a node, and PostgreSQL with Debezium. Two of the connectors are those of the manual. */
+/** The archive of the connectors in a worker that has none of Murmur's classes, between a broker, a node, and PostgreSQL with Debezium. The connectors use the settings in docs/kafka.md. */
 @Tag("kafka")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KafkaConnectTest {
 
     private static final String BROKER = "127.0.0.1:7692";
+    private static final String WORKER = "http://127.0.0.1:7683";
     private static final Predicate<String> NOT_MURMUR =
             Pattern.compile("classes|murmur-.*|netty-.*").asMatchPredicate().negate();
 
@@ -59,12 +68,12 @@ class KafkaConnectTest {
         murmur = EmbeddedMurmur.start(Map.of("limits.max-value-bytes", "64KiB"));
 
         client = murmur.client();
-        List.of("sessions", "products", "pages")
-                .forEach(name -> client.createCache(name, CacheOptions.DEFAULT).join());
+        client.createCache("sessions", CacheOptions.DEFAULT).join();
         database = new Postgres();
         database.execute(
                 "CREATE TABLE products (id int PRIMARY KEY, name text, colour text DEFAULT 'red'); INSERT INTO products VALUES (1, 'pen'), (2, 'ink')");
         database.execute("ALTER TABLE products ALTER name SET STORAGE EXTERNAL");
+        database.execute(examples("sql").getFirst());
         cache("sessions").put("early", "1");
 
         Path plugins = Files.createDirectory(folder.resolve("plugins"));
@@ -80,7 +89,7 @@ class KafkaConnectTest {
                 .isZero();
         workerCommand.add(file("""
     bootstrap.servers=%s
-    listeners=http://127.0.0.1:7683
+    listeners=%s
     key.converter=org.apache.kafka.connect.json.JsonConverter
     value.converter=org.apache.kafka.connect.json.JsonConverter
     offset.storage.file.filename=%s/offsets
@@ -88,32 +97,57 @@ class KafkaConnectTest {
     consumer.session.timeout.ms=6000
     plugin.path=%s
     plugin.discovery=service_load
-    """.formatted(BROKER, folder, plugins)));
-        workerCommand.add(file("""
+    """.formatted(BROKER, WORKER, folder, plugins)));
+        workerCommand.add(
+                file("""
     name=database
     connector.class=io.debezium.connector.postgresql.PostgresConnector
-    plugin.name=pgoutput
     database.hostname=127.0.0.1
     database.port=%d
     database.user=postgres
     database.dbname=postgres
     topic.prefix=shop
-    skipped.operations=none
-    value.converter=org.apache.kafka.connect.json.JsonConverter
-    value.converter.replace.null.with.default=false
-    """.formatted(Postgres.PORT)));
-        List<String> manual = Pattern.compile("(?s)```properties\n(.*?)```")
+    poll.interval.ms=20
+    """.formatted(Postgres.PORT) + examples("properties").get(1)));
+        workerCommand.add(file(examples("properties").get(2) + "murmur.seeds=" + murmur.address()));
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", BROKER))) {
+            admin.createTopics(List.of(new NewTopic("shop.public.rates", 3, (short) 1)))
+                    .all()
+                    .get();
+        }
+        addSink("products", "products", "murmur.mode=refresh");
+        addSink("pages", "products", "");
+        addSink("arrays", "arrays", "murmur.mode=refresh");
+        addSink("rates", "rates", "murmur.key=<key.amount>/<key.day>");
+        addSink("refreshed-rates", "rates", "murmur.key=<key>\nmurmur.mode=refresh");
+        addSink("skus", "skus", "murmur.key=<value.sku>");
+        addSink("indexed", "indexed", "murmur.mode=refresh\nmurmur.uncertain.keys=clear");
+        startWorker();
+        // Tests create their tables after Debezium's snapshot.
+        awaitKeys("products", "product:1", "product:2");
+    }
+
+    private static List<String> examples(String language) throws IOException {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
                 .matcher(Files.readString(Path.of("../../docs/kafka.md")))
                 .results()
-                .map(block -> block.group(1) + "murmur.seeds=" + murmur.address() + "\n")
+                .map(block -> block.group(1))
                 .toList();
-        workerCommand.add(
-                file(
-                        manual.get(0)
-                                + "errors.tolerance=all\nerrors.deadletterqueue.topic.name=refused\nerrors.deadletterqueue.topic.replication.factor=1"));
-        workerCommand.add(file(manual.get(0) + "name=pages\nmurmur.cache=pages\nmurmur.mode=invalidate"));
-        workerCommand.add(file(manual.get(1)));
-        startWorker();
+    }
+
+    /** Adds a sink with a dead letter queue, and a cache of the same name. */
+    private void addSink(String name, String table, String overrides) throws IOException {
+        client.createCache(name, CacheOptions.DEFAULT).join();
+        workerCommand.add(file(
+                examples("properties").getFirst() + """
+    name=%s
+    topics=shop.public.%s
+    murmur.cache=%s
+    murmur.seeds=%s
+    errors.tolerance=all
+    errors.deadletterqueue.topic.name=refused
+    errors.deadletterqueue.topic.replication.factor=1
+    """.formatted(name, table, name, murmur.address()) + overrides));
     }
 
     private void startBroker() throws Exception {
@@ -184,18 +218,19 @@ class KafkaConnectTest {
 
         database.execute("UPDATE products SET colour = NULL WHERE id = 1; UPDATE products SET id = 3 WHERE id = 2");
         awaitProduct(1, "{'id':1,'name':'pen','colour':null}");
-        awaitProduct(3, "{'id':3,'name':'ink','colour':'red'}");
         awaitProduct(2, "gone");
         soon().until(() -> cache("pages").get("product:3").isEmpty());
         assertThat(cache("pages").get("product:9")).isPresent();
 
-        // PostgreSQL does not send a long column again.
+        // An unchanged large column is available from the old row.
         database.execute("UPDATE products SET name = repeat('x', 9000) WHERE id = 1");
         awaitProduct(1, "{'id':1,'name':'" + "x".repeat(9000) + "','colour':null}");
         database.execute("UPDATE products SET colour = 'blue' WHERE id = 1");
-        awaitProduct(1, "gone");
+        awaitProduct(1, "{'id':1,'name':'" + "x".repeat(9000) + "','colour':'blue'}");
 
         // Too long for the cache.
+        database.execute("UPDATE products SET name = 'nib' WHERE id = 3");
+        awaitProduct(3, "{'id':3,'name':'nib','colour':'red'}");
         database.execute(
                 "UPDATE products SET name = repeat('x', 90000) WHERE id = 3; INSERT INTO products VALUES (4, 'cap')");
         awaitProduct(3, "gone");
@@ -209,6 +244,85 @@ class KafkaConnectTest {
     }
 
     @Test
+    void invalidatesRowsWhoseLargeArraysAreOmitted() throws Exception {
+        database.execute("""
+    CREATE TABLE arrays (id int PRIMARY KEY, stock int, ints int[], reals real[]);
+    ALTER TABLE arrays ALTER ints SET STORAGE EXTERNAL, ALTER reals SET STORAGE EXTERNAL;
+    INSERT INTO arrays SELECT id, 1, array_fill(1, '{900}'), array_fill(1, '{900}') FROM generate_series(1, 2) id
+    """);
+        awaitKeys("arrays", "product:1", "product:2");
+
+        database.execute("UPDATE arrays SET stock = 2 WHERE id = 1; UPDATE arrays SET id = 3 WHERE id = 2");
+        database.execute("INSERT INTO arrays VALUES (4)");
+        awaitKeys("arrays", "product:4");
+    }
+
+    @Test
+    void invalidatesNumericAndDateKeysAndTruncatesAcrossPartitions() throws Exception {
+        cache("rates").put("other", "old");
+        for (int i = 1; i <= 30; i++) {
+            cache("rates").put(i + ".5/2024-02-29", "old");
+        }
+        database.execute("""
+    CREATE TABLE rates (amount numeric, day date, PRIMARY KEY (amount, day));
+    INSERT INTO rates SELECT i + 0.5, '2024-02-29' FROM generate_series(1, 30) i
+    """);
+        awaitKeys("rates", "other");
+
+        database.execute("TRUNCATE rates");
+        awaitKeys("rates");
+        awaitFailure("refreshed-rates", "has several partitions");
+        assertThat(cache("refreshed-rates").keys()).isEmpty();
+    }
+
+    @Test
+    void deletesOldValueKeyOrFailsDespiteDeadLetterQueue() throws Exception {
+        cache("skus").put("A", "old");
+        database.execute("""
+    CREATE TABLE skus (id int PRIMARY KEY, sku text);
+    ALTER TABLE skus REPLICA IDENTITY FULL;
+    INSERT INTO skus VALUES (1, 'A')
+    """);
+        awaitKeys("skus");
+
+        cache("skus").put("A", "old");
+        database.execute("UPDATE skus SET sku = NULL");
+        awaitKeys("skus");
+
+        database.execute("INSERT INTO skus VALUES (2, 'B'); ALTER TABLE skus REPLICA IDENTITY DEFAULT");
+        database.execute("DELETE FROM skus WHERE id = 2");
+        awaitFailure("skus", "give the table REPLICA IDENTITY FULL");
+    }
+
+    @Test
+    void clearsCacheWhenIdentityIndexOmitsPrimaryKey() throws Exception {
+        database.execute("""
+    CREATE TABLE indexed (id int PRIMARY KEY, sku text NOT NULL UNIQUE);
+    ALTER TABLE indexed REPLICA IDENTITY USING INDEX indexed_sku_key;
+    INSERT INTO indexed VALUES (7, 'A')
+    """);
+        awaitKeys("indexed", "product:7");
+
+        database.execute("DELETE FROM indexed; INSERT INTO indexed VALUES (8, 'B')");
+        awaitKeys("indexed", "product:8");
+    }
+
+    private void awaitKeys(String cache, String... keys) {
+        soon().untilAsserted(() -> assertThat(cache(cache).keys()).containsExactlyInAnyOrder(keys));
+    }
+
+    private void awaitFailure(String connector, String message) {
+        URI status = URI.create(WORKER + "/connectors/" + connector + "/status");
+        soon().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+            try (InputStream response = status.toURL().openStream()) {
+                assertThat(Codec.string().decode(response.readAllBytes())).contains("FAILED", message);
+            }
+        });
+    }
+
+    /** Runs last, because the sinks replay records after the restart. */
+    @Test
+    @Order(Integer.MAX_VALUE)
     void aTopicGetsEveryChangeThoughTheWorkerIsKilled() throws Exception {
         awaitTopic("sessions", last -> assertThat(last).isEqualTo(Map.of("early", "1")));
         Map<String, String> expected = new HashMap<>(Map.of("early", "tombstone", "short", "tombstone"));
