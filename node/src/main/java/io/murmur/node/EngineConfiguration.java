@@ -72,6 +72,7 @@ final class EngineConfiguration {
                 configuration.initialNodes(),
                 configuration.partitions(),
                 configuration.replicas(),
+                configuration.fixedSettings(),
                 configuration.join(),
                 configuration.replace(),
                 caches,

@@ -38,10 +38,7 @@ public record EndedChange(Ring ring, RingChange change, long epoch, boolean isDo
         Transition transition = next.transition();
         if (former != null
                 && !(former.caches().equals(next.caches()) && former.closed().equals(next.closed()))) {
-            return "caches: "
-                    + (next.caches().isEmpty()
-                            ? "as configured"
-                            : String.join(", ", next.caches().keySet()));
+            return "caches: " + String.join(", ", next.caches().keySet());
         }
         if (transition != null) {
             return RingSteps.describe(next, transition.change()) + "; behind: "

@@ -4,6 +4,7 @@ import io.murmur.antientropy.BootstrapTask;
 import io.murmur.cache.eviction.BudgetShares;
 import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
+import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -24,6 +25,7 @@ import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.EngineEnvironment.OfControl;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
+import io.murmur.membership.RingConsensus;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
@@ -67,6 +69,7 @@ public final class Engine implements Receiver {
 
     private final EngineSettings settings;
     private final Loop control;
+    private final Fatal fatal;
     private final MembershipListener listener;
     private final ReplicaStore store;
     private final List<EngineShard> shards = new ArrayList<>();
@@ -86,7 +89,11 @@ public final class Engine implements Receiver {
             throws IOException {
         this.settings = settings;
         this.listener = listener;
+        this.fatal = environment.fatal();
         this.control = environment.control().loop();
+        DiskRingStore ringStore = new DiskRingStore(environment.disk(), environment.reads(), control, fatal);
+        Ring kept = environment.control().ring() == null ? RingConsensus.storedRing(ringStore) : null;
+        check(kept);
         List<Executor> loops = environment.shards().stream()
                 .map(shard -> (Executor) shard.loop())
                 .toList();
@@ -116,9 +123,9 @@ public final class Engine implements Receiver {
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(index, settings, environment, interception, rings, shares, store));
         }
-        this.membership = environment.control().ring() == null ? membership(environment, interception) : null;
-        Ring kept = membership == null ? null : membership.ring();
-        check(kept);
+        this.membership =
+                environment.control().ring() == null ? membership(environment, interception, ringStore) : null;
+
         if (kept != null) {
             settings.membership().caches().adopt(kept);
         }
@@ -138,13 +145,11 @@ public final class Engine implements Receiver {
                 isForFollowers);
     }
 
-    /** What was fixed when the cluster was made is not changed by changing a file. */
+    /** Refuses to start if the settings conflict with the stored ring. */
     private void check(@Nullable Ring kept) throws IOException {
-        int partitions = settings.membership().partitions();
-        if (kept != null && kept.partitions() != partitions) {
-            store.close();
-            throw new IOException("partitions is " + partitions + " but the cluster was made with " + kept.partitions()
-                    + "; set it back: it cannot be changed once the ring is made");
+        String conflict = kept == null ? null : settings.membership().conflictWith(kept);
+        if (conflict != null) {
+            throw new IOException(conflict);
         }
     }
 
@@ -153,7 +158,7 @@ public final class Engine implements Receiver {
      *
      * @param interception {@link Interception#NONE}, but in tests
      * @param listener told on the control thread
-     * @throws IOException when the disk cannot be had, or what it says of the ring is damaged; the message says what to do
+     * @throws IOException when the disk cannot be had, or the stored ring is damaged or conflicts with the settings; the message says what to do
      */
     public static Engine open(
             EngineSettings settings,
@@ -164,7 +169,8 @@ public final class Engine implements Receiver {
         return new Engine(settings, environment, interception, listener);
     }
 
-    private Membership membership(EngineEnvironment environment, Interception interception) throws IOException {
+    private Membership membership(EngineEnvironment environment, Interception interception, DiskRingStore ringStore)
+            throws IOException {
         OfControl world = environment.control();
         return new Membership(
                 new Membership.Environment(
@@ -172,7 +178,7 @@ public final class Engine implements Receiver {
                         control.timers(),
                         world.network(),
                         world.random(),
-                        new DiskRingStore(environment.disk(), environment.reads(), control, environment.fatal()),
+                        ringStore,
                         interception.syncs(this::catchUp),
                         world.seeds(),
                         world.connected()),
@@ -282,10 +288,11 @@ public final class Engine implements Receiver {
     private final class Adoption implements MembershipListener {
         @Override
         public void adopted(Ring next) {
-            int partitions = settings.membership().partitions();
-            if (next.partitions() != partitions) {
-                refused("partitions is " + partitions + " here and " + next.partitions()
-                        + " in the cluster; set it to the cluster's and start again");
+            String conflict = settings.membership().conflictWith(next);
+            if (conflict != null) {
+                membership().stop();
+                refused(conflict);
+                fatal.stop(conflict, new SettingsConflictException());
                 return;
             }
             settings.membership().caches().adopt(next);
@@ -317,6 +324,15 @@ public final class Engine implements Receiver {
         @Override
         public void generationRaised(long generation) {
             listener.generationRaised(generation);
+        }
+    }
+
+    /** Has no stack trace, because it reports an error in the configuration. */
+    private static final class SettingsConflictException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        SettingsConflictException() {
+            super("see 'Cluster-wide settings' in docs/operations.md", null, false, false);
         }
     }
 

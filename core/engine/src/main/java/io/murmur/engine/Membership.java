@@ -40,8 +40,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -80,6 +82,7 @@ public final class Membership {
      * @param isSeed whether it may found a cluster
      * @param otherSeeds how many seeds there are besides it
      * @param initialNodes how many nodes a new cluster begins with
+     * @param fixedSettings this node's values for {@link Ring#fixedSettings}
      * @param joins whether it joins the cluster that it finds
      * @param replaces name or id of the dead member whose place it is to take; empty for none
      * @param caches that there are
@@ -92,10 +95,35 @@ public final class Membership {
             int initialNodes,
             int partitions,
             int replicas,
+            Map<String, String> fixedSettings,
             boolean joins,
             String replaces,
             Caches caches,
-            GossipSettings gossip) {}
+            GossipSettings gossip) {
+
+        /** Returns a message for the operator if these settings differ from those fixed in {@code ring}, otherwise null. */
+        @Nullable
+        String conflictWith(Ring ring) {
+            Map<String, String> own = allFixed(partitions, replicas, fixedSettings);
+            List<String> conflicts = new ArrayList<>();
+            allFixed(ring.partitions(), ring.replicas(), ring.fixedSettings()).forEach((key, agreed) -> {
+                if (!agreed.equals(own.get(key))) {
+                    conflicts.add(key + " is " + own.get(key) + " on this node but " + agreed + " in the cluster");
+                }
+            });
+            return conflicts.isEmpty()
+                    ? null
+                    : String.join("; ", conflicts)
+                            + ". Start this node with the cluster's values: they were fixed when the cluster was founded";
+        }
+
+        private static Map<String, String> allFixed(int partitions, int replicas, Map<String, String> others) {
+            Map<String, String> all = new TreeMap<>(others);
+            all.put("partitions", Integer.toString(partitions));
+            all.put("replicas", Integer.toString(replicas));
+            return all;
+        }
+    }
 
     private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(500);
 
@@ -145,7 +173,13 @@ public final class Membership {
         int seeds = settings.otherSeeds() + (settings.isSeed() ? 1 : 0);
         this.founding = new ClusterFounding(
                 self,
-                new ClusterFounding.Terms(settings.partitions(), settings.replicas(), settings.initialNodes(), seeds),
+                new ClusterFounding.Terms(
+                        settings.partitions(),
+                        settings.replicas(),
+                        settings.initialNodes(),
+                        seeds,
+                        List.copyOf(settings.caches().all()),
+                        settings.fixedSettings()),
                 keeper);
         this.catchUp = new BootstrapScheduler(
                 self,
@@ -311,7 +345,7 @@ public final class Membership {
 
     /** Sees to it that this node gets in, or, when it is in, that the ring has its address. */
     private void admit(Ring ring) {
-        if (isAdmitted) {
+        if (isAdmitted || stopped) {
             return;
         }
         NodeId replaced = null;

@@ -1,11 +1,13 @@
 package io.murmur.membership;
 
+import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,8 +45,16 @@ public final class ClusterFounding {
      * @param replicas owners of each partition in each region
      * @param initialNodes how many nodes there must be, at least 1
      * @param seeds how many seeds all nodes are told of, at least 1
+     * @param caches the initial caches
+     * @param fixedSettings see {@link Ring#fixedSettings}
      */
-    public record Terms(int partitions, int replicas, int initialNodes, int seeds) {}
+    public record Terms(
+            int partitions,
+            int replicas,
+            int initialNodes,
+            int seeds,
+            List<CacheSettings> caches,
+            Map<String, String> fixedSettings) {}
 
     /**
      * What a node knows of the others by now.
@@ -127,7 +137,9 @@ public final class ClusterFounding {
             return new Decision.Wait("waits for " + (terms.initialNodes() - byName.size()) + " more of "
                     + terms.initialNodes() + " initial nodes");
         }
-        return new Decision.Propose(
-                RingPlanner.first(terms.partitions(), terms.replicas(), byName.values()), List.copyOf(seeds));
+        Ring first = RingPlanner.first(terms.partitions(), terms.replicas(), byName.values())
+                .with(terms.caches(), List.of())
+                .withFixedSettings(terms.fixedSettings());
+        return new Decision.Propose(first, List.copyOf(seeds));
     }
 }

@@ -143,6 +143,16 @@ public final class RingConsensus {
         return keeper;
     }
 
+    /**
+     * Reads the ring that {@link #open} would start with. Performs blocking I/O.
+     *
+     * @return null if no ring is stored
+     * @throws IOException if the stored ring is damaged
+     */
+    public static @Nullable Ring storedRing(RingStore store) throws IOException {
+        return RingFiles.loadRing(store);
+    }
+
     /** The newest ring that was adopted, or null before the first. Callable from any thread. */
     public @Nullable Ring ring() {
         return ring;

@@ -26,7 +26,7 @@ final class RingFiles {
     /** Whether this node was a member and is none any more. */
     static final String LEFT = "left";
 
-    private static final byte FORMAT = 3;
+    private static final byte FORMAT = 4;
 
     private RingFiles() {}
 

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class ClusterFoundingTest {
 
-    private static final ClusterFounding.Terms THREE = new ClusterFounding.Terms(Nodes.PARTITIONS, 3, 3, 2);
+    private static final ClusterFounding.Terms THREE =
+            new ClusterFounding.Terms(Nodes.PARTITIONS, 3, 3, 2, List.of(), Map.of());
 
     // ---- the decision
 
@@ -105,7 +106,7 @@ class ClusterFoundingTest {
 
     @Test
     void seedsThatLostTheirDisksFoundNoSecondClusterAsLongAsOneRemembers() {
-        terms = new ClusterFounding.Terms(Nodes.PARTITIONS, 3, 3, 3);
+        terms = new ClusterFounding.Terms(Nodes.PARTITIONS, 3, 3, 3, List.of(), Map.of());
         for (int node = 0; node < 3; node++) {
             add(node, new ClusterFounding.Met(Nodes.members(3), Nodes.ids(3), false));
         }

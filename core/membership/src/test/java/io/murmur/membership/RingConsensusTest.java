@@ -195,7 +195,7 @@ class RingConsensusTest {
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {1, 2, 4})
+    @ValueSource(bytes = {1, 3, 5})
     void rejectsRingFileOfAnotherFormatVersion(byte format) {
         byte[] file = RingFiles.ring(FIRST);
         file[0] = format;
@@ -207,11 +207,11 @@ class RingConsensusTest {
 
     @Test
     void namesDamagedFileAndItsRemedy() {
-        desk.store.kept.put(RingFiles.DECIDED, new byte[] {3, 1});
+        desk.store.kept.put(RingFiles.DECIDED, new byte[] {4, 1});
         assertThatThrownBy(desk::restart).hasMessageContainingAll("ring/decided", "damaged", "copy it from a node");
 
         desk.store.kept.remove(RingFiles.DECIDED);
-        desk.store.kept.put(RingFiles.VOTE, new byte[] {3});
+        desk.store.kept.put(RingFiles.VOTE, new byte[] {4});
         assertThatThrownBy(desk::restart).hasMessageContainingAll("ring/vote", "do not delete");
     }
 

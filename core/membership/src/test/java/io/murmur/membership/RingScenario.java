@@ -70,7 +70,12 @@ final class RingScenario {
         this.nodes = Nodes.ids(random.nextInt(3, 8));
         this.seeds = random.nextInt(1, 4);
         this.terms = new ClusterFounding.Terms(
-                Nodes.PARTITIONS, random.nextInt(1, 4), random.nextInt(1, nodes.size() + 1), seeds);
+                Nodes.PARTITIONS,
+                random.nextInt(1, 4),
+                random.nextInt(1, nodes.size() + 1),
+                seeds,
+                List.of(),
+                Map.of());
         this.history = new RingHistory(world::violation);
         this.gapMillis = random.nextLong(30, 600);
         for (int node = 0; node < nodes.size(); node++) {

@@ -39,7 +39,7 @@ public sealed interface ClientReply extends Message.Reply {
      */
     record RingReply(long id, long epoch, Ring ring, long wallMillis) implements ClientReply {}
 
-    /** The caches that can be used, as the node knows them: those of its configuration, and those made while the cluster runs. */
+    /** The caches that can be used, according to the node's ring. */
     record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}
 
     /**

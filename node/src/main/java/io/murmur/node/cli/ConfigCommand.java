@@ -24,6 +24,9 @@ final class ConfigCommand implements Callable<Integer> {
         for (Setting setting : Setting.values()) {
             out.println(setting.key());
             out.println("    " + setting.meaning());
+            if (setting.isFixed()) {
+                out.println("    the same on all nodes; fixed when the cluster is founded");
+            }
             out.println("    default: " + (setting.fallback().isEmpty() ? "(none)" : setting.fallback())
                     + "   environment: " + setting.environment());
         }

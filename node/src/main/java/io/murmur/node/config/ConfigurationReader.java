@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Member;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.redis.RespSettings;
@@ -199,6 +200,7 @@ public final class ConfigurationReader {
         int shards = saidShards == 0 ? Math.min(256, Runtime.getRuntime().availableProcessors()) : saidShards;
         HeapShares shares = HeapShares.ofThisJvm(shards);
         Map<String, CacheSettings> caches = get(Setting.CACHES, text -> caches(text, replicas));
+        RespSettings resp = resp(caches);
         return new NodeConfiguration(
                 word(Setting.CLUSTER),
                 word(Setting.NAME),
@@ -212,7 +214,7 @@ public final class ConfigurationReader {
                 raw(Setting.HTTP_TOKEN_FILE).isBlank()
                         ? null
                         : Path.of(raw(Setting.HTTP_TOKEN_FILE).strip()),
-                get(Setting.RESP_ENABLED, Setting::yesOrNo) ? resp(caches) : null,
+                get(Setting.RESP_ENABLED, Setting::yesOrNo) ? resp : null,
                 word(Setting.REGION),
                 word(Setting.ZONE),
                 number(Setting.WEIGHT, 1, Member.MAX_WEIGHT),
@@ -222,6 +224,7 @@ public final class ConfigurationReader {
                 raw(Setting.REPLACE).strip(),
                 get(Setting.PARTITIONS, ConfigurationReader::partitions),
                 replicas,
+                fixedSettings(resp),
                 shards,
                 caches,
                 maxBytes(),
@@ -247,6 +250,15 @@ public final class ConfigurationReader {
                 get(Setting.FREE_DISK_FLOOR, text -> Setting.share(text, 0.9)),
                 get(Setting.SECURITY, Setting::yesOrNo) ? security() : null,
                 Arrays.stream(Setting.values()).map(this::said).toList());
+    }
+
+    /** Includes the Redis settings even if this node has no Redis port, because it may found the cluster. */
+    private Map<String, String> fixedSettings(RespSettings resp) {
+        return Map.of(
+                Setting.HINT_WINDOW.key(), Setting.format(hintWindow()),
+                Setting.MAX_CLOCK_DRIFT.key(), Setting.format(duration(Setting.MAX_CLOCK_DRIFT)),
+                Setting.RESP_CACHE.key(), resp.cache().name(),
+                Setting.RESP_CACHE_BY_PREFIX.key(), Boolean.toString(resp.choosesByPrefix()));
     }
 
     private RespSettings resp(Map<String, CacheSettings> caches) {
@@ -391,6 +403,9 @@ public final class ConfigurationReader {
             }
         }
         caches.putIfAbsent("default", CacheWords.cache("default", List.of(), replicas));
+        if (caches.size() > CacheSteps.MAX_CACHES) {
+            throw new IllegalArgumentException("a cluster can have at most " + CacheSteps.MAX_CACHES + " caches");
+        }
         return caches;
     }
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Configuration of a node, checked. What each value means is said once, in {@link Setting}.
  *
  * @param resp null where there is no port for Redis clients
+ * @param fixedSettings this node's values for {@link io.murmur.model.ring.Ring#fixedSettings}
  * @param security null where it is off
  * @param said every setting as it was said, and where
  */
@@ -38,6 +39,7 @@ public record NodeConfiguration(
         String replace,
         int partitions,
         int replicas,
+        Map<String, String> fixedSettings,
         int shards,
         Map<String, CacheSettings> caches,
         long maxBytes,

@@ -52,13 +52,13 @@ public enum Setting {
             "a new cluster begins when the seeds have met so many nodes; 0 means as many as there are seeds"),
     JOIN("join", "true", "whether this node joins the cluster it finds; with false it waits for 'replace'"),
     REPLACE("replace", "", "the name or id of a dead member whose place this node takes"),
-    PARTITIONS("partitions", "1024", "parts of the ring, a power of two up to 16384; fixed when the cluster is made"),
-    REPLICAS("replicas", "3", "owners of each partition in each region, 1 to 16; fixed when the cluster is made"),
+    PARTITIONS("partitions", "1024", "parts of the ring, a power of two up to 16384"),
+    REPLICAS("replicas", "3", "owners of each partition in each region, 1 to 16"),
     SHARDS("shards", "0", "event loops, each with its own part of the data; 0 means one per core, at most 256"),
     CACHES(
             "caches",
             "default",
-            "the caches, separated by commas: name[:key=value...] with the keys replicas, read, write, durability (fsync"
+            "the caches of a new cluster (later use './murmur cache'), separated by commas: name[:key=value...] with the keys replicas, read, write, durability (fsync"
                     + " or interval), ttl, max-bytes and max-entries (how much of it each node may hold), eviction (lfu, lru, ttl or"
                     + " none: which values go past that) and events (as Redis' notify-keyspace-events), as sessions:ttl=30m:max-bytes=2GiB; 'default' is always there"),
     MAX_BYTES(
@@ -152,6 +152,14 @@ public enum Setting {
         return meaning;
     }
 
+    /** Returns whether this setting is fixed when the cluster is founded. A node with another value refuses to start. */
+    public boolean isFixed() {
+        return switch (this) {
+            case PARTITIONS, REPLICAS, HINT_WINDOW, MAX_CLOCK_DRIFT, RESP_CACHE, RESP_CACHE_BY_PREFIX -> true;
+            default -> false;
+        };
+    }
+
     /** Whether its value must not be shown. */
     public boolean isSecret() {
         return this == HTTP_TOKEN;
@@ -236,6 +244,17 @@ public enum Setting {
             case "h" -> Duration.ofHours(number);
             default -> Duration.ofDays(number);
         };
+    }
+
+    /** Formats a duration for {@link #duration}. Rings store the result, so the format must not change. */
+    static String format(Duration duration) {
+        if (duration.toMillisPart() != 0) {
+            return duration.toMillis() + "ms";
+        }
+        if (duration.toSecondsPart() != 0) {
+            return duration.toSeconds() + "s";
+        }
+        return duration.toMinutesPart() != 0 ? duration.toMinutes() + "m" : duration.toHours() + "h";
     }
 
     static long number(String text, long least, long most) {

@@ -111,10 +111,7 @@ public final class CacheAdmin {
             if (wanted.equals(former)) {
                 return CompletableFuture.completedFuture(wanted);
             }
-            CacheChange change = ring.caches().containsKey(name)
-                    ? new CacheChange.Alter(former, wanted)
-                    : new CacheChange.Create(wanted);
-            return agree(change).thenApply(ignored -> wanted);
+            return agree(new CacheChange.Alter(former, wanted)).thenApply(ignored -> wanted);
         });
     }
 

@@ -10,10 +10,12 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.config.Setting;
 import io.murmur.node.net.OpenConnection;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.Server;
@@ -278,6 +280,9 @@ public final class Control implements MembershipListener {
         Ring before = former;
         former = next;
         LOG.info("ring of epoch {}: {}", next.epoch(), EndedChange.describe(before, next));
+        if (before == null || before.equals(next)) {
+            logOverriddenSettings(next);
+        }
         if (isMember(next) && (before == null || before.equals(next) || !isMember(before))) {
             LOG.info(
                     "ready: {} members, epoch {}, on {}, HTTP on {}:{}",
@@ -297,6 +302,36 @@ public final class Control implements MembershipListener {
             server.reviewPeers();
         }
         ringAddresses.accept(ringAddresses(next));
+    }
+
+    /** Logs each part of the configuration that the ring overrides. */
+    private void logOverriddenSettings(Ring ring) {
+        configuration.caches().forEach((name, configured) -> {
+            CacheSettings agreed = ring.caches().get(name);
+            if (agreed == null) {
+                LOG.warn(
+                        "ignoring the configured cache '{}', which the cluster does not have; create it with './murmur cache create'",
+                        name);
+            } else if (!agreed.equals(configured)) {
+                LOG.warn(
+                        "using the cluster's settings for cache '{}', which differ from this node's configuration;"
+                                + " see './murmur cache show' and './murmur cache set'",
+                        name);
+            }
+        });
+        Member own = ring.member(self);
+        if (own != null) {
+            logIfOverridden(Setting.NAME, configuration.name(), own.name());
+            logIfOverridden(Setting.REGION, configuration.region(), own.region());
+            logIfOverridden(Setting.ZONE, configuration.zone(), own.zone());
+            logIfOverridden(Setting.WEIGHT, configuration.weight(), own.weight());
+        }
+    }
+
+    private static <T> void logIfOverridden(Setting setting, T configured, T agreed) {
+        if (!configured.equals(agreed)) {
+            LOG.warn("using {} {} from the ring instead of the configured {}", setting.key(), agreed, configured);
+        }
     }
 
     /** But for the own one, where a dead node may have stood before this one. */

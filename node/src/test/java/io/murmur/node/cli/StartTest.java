@@ -155,16 +155,6 @@ class StartTest {
     }
 
     @Test
-    void whatWasFixedWhenTheClusterWasMadeCannotBeChangedByConfiguration() throws Exception {
-        TestCluster cluster = TestCluster.started(folder, "a");
-        cluster.close();
-
-        assertThatThrownBy(() -> cluster.start("a", "partitions", "32"))
-                .hasMessageContaining("partitions is 32")
-                .hasMessageContaining("set it back");
-    }
-
-    @Test
     void aNodeThatStopsServesWhatItsClientsHaveSentUntilTheyHangUp() throws Exception {
         TestCluster cluster = TestCluster.started(folder, "a");
         RawConnection client = RawConnection.greeted(cluster.port("a"));

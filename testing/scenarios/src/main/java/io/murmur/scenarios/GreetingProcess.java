@@ -101,6 +101,7 @@ final class GreetingProcess implements SimulatedProcess {
                         plan.seeds().size(),
                         4,
                         3,
+                        Map.of(),
                         true,
                         "",
                         Caches.of(Map.of()),

@@ -28,6 +28,7 @@ import io.murmur.engine.MembershipListener;
 import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
@@ -83,6 +84,7 @@ final class MurmurProcess implements SimulatedProcess {
     private final PlantedBug bug;
     private final Memory memory;
     private final Caches caches;
+    private final Caches quorumCaches;
     private final ChangeScenario.@Nullable Plan plan;
     private final int shards;
     private final boolean isPurgedOften;
@@ -106,8 +108,20 @@ final class MurmurProcess implements SimulatedProcess {
 
     private MurmurProcess(NodeEnvironment given, PlantedBug bug, Memory memory, ChangeScenario.@Nullable Plan plan)
             throws IOException {
+        this(given, bug, memory, plan, memory.caches(bug));
+    }
+
+    /** Starts a node that has the given caches in its configuration. */
+    MurmurProcess(
+            NodeEnvironment given,
+            PlantedBug bug,
+            Memory memory,
+            ChangeScenario.@Nullable Plan plan,
+            Map<String, CacheSettings> configured)
+            throws IOException {
         this.memory = memory;
-        this.caches = Caches.of(memory.caches(bug));
+        this.caches = Caches.of(configured);
+        this.quorumCaches = bug.inCaches(caches);
         this.bug = bug;
         this.plan = plan;
         this.environment = bug.inEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
@@ -332,7 +346,7 @@ final class MurmurProcess implements SimulatedProcess {
                 membership.self(),
                 membership,
                 store(membership.partitions()),
-                index -> QuorumSettings.of(caches, index)
+                index -> QuorumSettings.of(quorumCaches, index)
                         .withForgottenAfter(memory.purgeAfter())
                         .withTimeouts(LONGEST_CALL)
                         .withShards(shards),
@@ -350,7 +364,18 @@ final class MurmurProcess implements SimulatedProcess {
             Ring ring = environment.ring().get();
             Member self = Objects.requireNonNull(ring.member(environment.id()));
             return new Membership.Settings(
-                    self, 0, true, 0, 1, ring.partitions(), ring.replicas(), true, "", caches, GossipSettings.DEFAULT);
+                    self,
+                    0,
+                    true,
+                    0,
+                    1,
+                    ring.partitions(),
+                    ring.replicas(),
+                    Map.of(),
+                    true,
+                    "",
+                    caches,
+                    GossipSettings.DEFAULT);
         }
         return new Membership.Settings(
                 known.self(),
@@ -362,6 +387,7 @@ final class MurmurProcess implements SimulatedProcess {
                 known.initialNodes(),
                 known.partitions(),
                 known.replicas(),
+                bug.inFixedSettings(Map.of("hint-window", memory.hintWindow().toString())),
                 true,
                 known.replaces() == null ? "" : known.replaces().toString(),
                 caches,

@@ -20,6 +20,7 @@ import io.murmur.cluster.message.WritesStored;
 import io.murmur.membership.IdentityJudge;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheBudget;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
@@ -29,6 +30,7 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
@@ -53,6 +55,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -795,6 +798,22 @@ enum PlantedBug {
         }
     },
 
+    /** Coordinators and replicas use the cache definitions of the node's configuration instead of the ring's. */
+    USE_CONFIGURED_CACHES(Scenario.CHANGES) {
+        @Override
+        Caches inCaches(Caches caches) {
+            return Caches.of(caches.all().stream().collect(Collectors.toMap(CacheSettings::name, cache -> cache)));
+        }
+    },
+
+    /** The first ring does not record the settings that all nodes must share. */
+    FOUND_WITHOUT_FIXED_SETTINGS(Scenario.CHANGES) {
+        @Override
+        Map<String, String> inFixedSettings(Map<String, String> settings) {
+            return Map.of();
+        }
+    },
+
     /** A ring is a ring, and a greeting a greeting, whatever cluster they are from. */
     TAKE_THE_RING_OF_ANOTHER_CLUSTER(Scenario.IDENTITY) {
         @Override
@@ -1089,6 +1108,16 @@ enum PlantedBug {
     /** What the node is to take for the budget of its caches. */
     CacheBudget inBudget(CacheBudget budget) {
         return budget;
+    }
+
+    /** Returns the caches for coordinators and replicas. Called before {@code caches} has adopted a ring. */
+    Caches inCaches(Caches caches) {
+        return caches;
+    }
+
+    /** Returns the node's values for {@link Ring#fixedSettings}. */
+    Map<String, String> inFixedSettings(Map<String, String> settings) {
+        return settings;
     }
 
     /** At which level keys are listed. */

@@ -44,6 +44,9 @@ class MutantsTest {
                 // Killed by RetriedOperationTest.
                 PlantedBug.OMIT_KEY_HISTORY,
                 PlantedBug.IGNORE_OVERWRITTEN_RESULTS,
+                // Killed by ConflictingSettingsTest.
+                PlantedBug.USE_CONFIGURED_CACHES,
+                PlantedBug.FOUND_WITHOUT_FIXED_SETTINGS,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
                 // Killed by DurablePromiseTest.

@@ -95,6 +95,7 @@ class MalformedFramesTest {
         }
         body.writeByte(0); // at rest
         body.writeVarint(0); // no caches
+        body.writeVarint(0); // no fixed settings
         body.writeVarint(0); // the time
         byte[] frame = Frames.framed(body.toByteArray());
 

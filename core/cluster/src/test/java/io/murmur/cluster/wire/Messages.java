@@ -739,6 +739,7 @@ final class Messages {
                 caches().list().uniqueElements(CacheSettings::name).ofMaxSize(3);
         return Combinators.combine(stable, changes(), cacheLists)
                 .as((ring, change, caches) -> inTransition(ring, change)
+                        .withFixedSettings(Map.of("hint-window", caches.size() + "h"))
                         .with(
                                 caches,
                                 caches.stream()

@@ -11,7 +11,7 @@ public sealed interface CacheChange {
     /** Returns the name of the cache that it is about. */
     String cache();
 
-    /** A cache is there from now on. One of the nodes' configuration has other settings from now on. */
+    /** Creates a cache. */
     record Create(CacheSettings settings) implements CacheChange {
         @Override
         public String cache() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheSteps {
 
-    /** The most caches that can be made while a cluster runs. */
+    /** Maximum number of caches in a cluster. */
     public static final int MAX_CACHES = 1000;
 
     private CacheSteps() {}
@@ -97,7 +97,7 @@ public final class CacheSteps {
 
     private static CacheSettings known(@Nullable CacheSettings there, String name) throws RingSteps.Refused {
         if (there == null) {
-            throw new RingSteps.Refused("there is no cache '" + name + "' that was made while the cluster runs");
+            throw new RingSteps.Refused("there is no cache '" + name + "'");
         }
         return there;
     }

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches of a cluster, as a node knows them: those of its configuration, and over them those that were made or changed while the cluster runs,
- * which come with the {@link Ring}. Callable from any thread.
+ * The cache definitions that a node uses: those of the newest {@link Ring} that it has adopted. The node's configuration
+ * applies only until the first ring, because nodes with different definitions would form different quorums. Thread-safe.
  */
 public final class Caches {
 
@@ -59,9 +59,11 @@ public final class Caches {
         return new Caches(configured, maxBytes);
     }
 
-    /** Goes by the caches of this ring from now on. */
+    /** Switches to the cache definitions in {@code ring}. */
     public void adopt(Ring ring) {
+        // The configuration only determines the order in which caches are listed.
         Map<String, CacheSettings> open = new LinkedHashMap<>(configured);
+        open.keySet().retainAll(ring.caches().keySet());
         Map<String, CacheSettings> closed = new LinkedHashMap<>();
         for (CacheSettings cache : ring.caches().values()) {
             if (ring.isClosed(cache.name())) {

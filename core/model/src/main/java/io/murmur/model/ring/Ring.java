@@ -52,6 +52,7 @@ public final class Ring {
     private final @Nullable Transition transition;
     private final SortedMap<String, CacheSettings> caches;
     private final SortedSet<String> closed;
+    private final SortedMap<String, String> fixedSettings;
 
     /**
      * A ring that is at rest, with the voters that {@link Voters} chooses.
@@ -107,6 +108,7 @@ public final class Ring {
         this.transition = transition;
         this.caches = Collections.emptySortedMap();
         this.closed = Collections.emptySortedSet();
+        this.fixedSettings = Collections.emptySortedMap();
         checkOwners(this.owners, this.members);
         if (transition != null) {
             checkOwners(transition.owners(), transition.members());
@@ -116,7 +118,12 @@ public final class Ring {
         }
     }
 
-    private Ring(Ring ring, ClusterId cluster, SortedMap<String, CacheSettings> caches, SortedSet<String> closed) {
+    private Ring(
+            Ring ring,
+            ClusterId cluster,
+            SortedMap<String, CacheSettings> caches,
+            SortedSet<String> closed,
+            SortedMap<String, String> fixedSettings) {
         this.cluster = cluster;
         this.epoch = ring.epoch;
         this.partitions = ring.partitions;
@@ -130,11 +137,12 @@ public final class Ring {
         this.transition = ring.transition;
         this.caches = Collections.unmodifiableSortedMap(caches);
         this.closed = Collections.unmodifiableSortedSet(closed);
+        this.fixedSettings = Collections.unmodifiableSortedMap(fixedSettings);
     }
 
     /** The same ring as that of this cluster. A new one is nobody's: {@link ClusterId#NONE}. */
     public Ring in(ClusterId itsCluster) {
-        return new Ring(this, itsCluster, caches, closed);
+        return new Ring(this, itsCluster, caches, closed, fixedSettings);
     }
 
     /**
@@ -148,10 +156,15 @@ public final class Ring {
         if (!byName.keySet().containsAll(toBeDropped)) {
             throw new IllegalArgumentException("to be dropped, and not there: " + toBeDropped);
         }
-        return new Ring(this, cluster, byName, new TreeSet<>(toBeDropped));
+        return new Ring(this, cluster, byName, new TreeSet<>(toBeDropped), fixedSettings);
     }
 
-    /** The ring that follows this one in its cluster, of as many partitions and replicas, with the same caches. */
+    /** Returns the same ring with these {@link #fixedSettings}. */
+    public Ring withFixedSettings(Map<String, String> settings) {
+        return new Ring(this, cluster, caches, closed, new TreeMap<>(settings));
+    }
+
+    /** The ring that follows this one in its cluster, of as many partitions and replicas, with the same caches and fixed settings. */
     Ring next(
             Collection<Member> nextMembers,
             List<List<NodeId>> nextOwners,
@@ -160,7 +173,7 @@ public final class Ring {
             @Nullable Transition nextTransition) {
         Ring next = new Ring(
                 epoch + 1, partitions, replicas, nextMembers, nextOwners, nextVoters, nextSince, nextTransition);
-        return new Ring(next, cluster, caches, closed);
+        return new Ring(next, cluster, caches, closed, fixedSettings);
     }
 
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
@@ -277,7 +290,15 @@ public final class Ring {
         return transition;
     }
 
-    /** Returns the caches that were made or changed while the cluster runs, by name; others are of the nodes' configuration. */
+    /**
+     * Returns the settings, other than {@link #partitions} and {@link #replicas}, that were fixed when the cluster was
+     * founded. Keys are those of the configuration file. Values are in a canonical form, so they can be compared as text.
+     */
+    public SortedMap<String, String> fixedSettings() {
+        return fixedSettings;
+    }
+
+    /** Returns the definitions of the cluster's caches, by name. */
     public SortedMap<String, CacheSettings> caches() {
         return caches;
     }
@@ -397,7 +418,8 @@ public final class Ring {
                         && since.equals(that.since)
                         && Objects.equals(transition, that.transition)
                         && caches.equals(that.caches)
-                        && closed.equals(that.closed));
+                        && closed.equals(that.closed)
+                        && fixedSettings.equals(that.fixedSettings));
     }
 
     @Override

@@ -24,6 +24,8 @@ public final class RingCodec {
     static final int MAX_MEMBERS = 10_000;
 
     private static final int MAX_PORT = 65535;
+    private static final int MAX_FIXED_SETTINGS = 64;
+    private static final int MAX_SETTING_BYTES = 255;
 
     private static final int JOIN = 1;
     private static final int LEAVE = 2;
@@ -58,6 +60,11 @@ public final class RingCodec {
             transition.synced().forEach(node -> CellCodec.writeNode(out, node));
         }
         CacheSettingsCodec.writeAll(out, ring);
+        out.writeCount(ring.fixedSettings().size(), MAX_FIXED_SETTINGS);
+        ring.fixedSettings().forEach((key, value) -> {
+            out.writeText(key, MAX_SETTING_BYTES);
+            out.writeText(value, MAX_SETTING_BYTES);
+        });
     }
 
     /** By partition, its owners. */
@@ -104,7 +111,12 @@ public final class RingCodec {
 
     public static Ring readRing(WireReader in) {
         ClusterId cluster = readCluster(in);
-        return CacheSettingsCodec.readAll(in, readOwnership(in).in(cluster));
+        Ring ring = CacheSettingsCodec.readAll(in, readOwnership(in).in(cluster));
+        Map<String, String> fixedSettings = new HashMap<>();
+        for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
+            fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
+        }
+        return ring.withFixedSettings(fixedSettings);
     }
 
     static void writeCluster(WireWriter out, ClusterId cluster) {

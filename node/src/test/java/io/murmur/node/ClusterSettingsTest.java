@@ -1,0 +1,83 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.fixtures.RespClient;
+import io.murmur.node.control.Control;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts real nodes whose configuration differs from their cluster's. */
+class ClusterSettingsTest {
+    @TempDir
+    private Path folder = Path.of(".");
+
+    @Test
+    void restartWithOtherFixedSettingsIsRefused() throws Exception {
+        try (TestCluster cluster = TestCluster.founded(folder, Map.of("caches", "other"), "a")) {
+            String[] changes =
+                    "partitions 32 replicas 1 hint-window 90m max-clock-drift 2s resp.cache other resp.cache-by-prefix on"
+                            .split(" ");
+            assertThatThrownBy(() -> cluster.start("a", changes))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContainingAll(
+                            "partitions is 32 on this node but 16 in the cluster",
+                            "replicas is 1 on this node but 3 in the cluster",
+                            "hint-window is 90m on this node but 3h in the cluster",
+                            "max-clock-drift is 2s on this node but 500ms in the cluster",
+                            "resp.cache is other on this node but default in the cluster",
+                            "resp.cache-by-prefix is true on this node but false in the cluster");
+
+            Node equivalent =
+                    cluster.start("a", "hint-window", "180m", "resp.cache-by-prefix", "no", "resp.enabled", "false");
+            assertThat(equivalent.awaitReady(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void newNodeWithOtherFixedSettingStopsInsteadOfJoining() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a")) {
+            cluster.add("b");
+            CompletableFuture<String> stopped = new CompletableFuture<>();
+            try (Node node = Node.start(
+                    cluster.configuration("b", "replicas", "1"), (reason, cause) -> stopped.complete(reason))) {
+                assertThat(stopped.get(60, TimeUnit.SECONDS)).contains("replicas is 1 on this node but 3");
+                assertThat(node.readiness().whyNot()).contains("replicas is 1");
+            }
+            assertThat(Objects.requireNonNull(cluster.node("a").ringIfFormed()).participants())
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void nodeUsesCacheDefinitionsOfClusterAndLogsDifferences() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, Map.of("caches", "sessions"), "a", "b", "c");
+                LogLines log = new LogLines(Control.class.getName())) {
+            cluster.stop("c");
+            Node deviant = cluster.start("c", "caches", "default:replicas=1:ttl=1s,extra", "weight", "2");
+            cluster.awaitConnected();
+
+            assertThat(deviant.caches().all())
+                    .containsExactlyInAnyOrderElementsOf(
+                            cluster.node("a").caches().all());
+            log.await("WARN", "using the cluster's settings for cache 'default'");
+            log.await("WARN", "ignoring the configured cache 'extra'");
+            log.await("WARN", "using weight 1 from the ring instead of the configured 2");
+            try (RespClient first = new RespClient(deviant.respPort());
+                    RespClient second = new RespClient(cluster.node("a").respPort())) {
+                for (int lock = 0; lock < 30; lock++) {
+                    assertThat(first.say("SET lock" + lock + " 1 NX")).isEqualTo("OK");
+                    assertThat(second.say("SET lock" + lock + " 2 NX")).isEqualTo("nil");
+                }
+                assertThat(second.say("TTL lock0")).isEqualTo("-1");
+            }
+        }
+    }
+}
