@@ -2,6 +2,7 @@ package io.murmur.client;
 
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import java.util.ArrayList;
@@ -45,7 +46,12 @@ final class BatchCalls<K, V> {
         });
     }
 
-    /** @param isUse see {@link ClientRequest.GetAll#isUse} */
+    /**
+     * Reads keys with their versions.
+     *
+     * @param isUse see {@link ClientRequest.GetAll#isUse}. The change feed passes false, and also limits its memory that
+     *     way: keys whose values do not fit into the first reply then fail as overloaded.
+     */
     CompletableFuture<Batch<K, Read<V>>> readAll(Collection<? extends K> wanted, CallOptions options, boolean isUse) {
         Map<K, MurmurException> wrong = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
@@ -54,17 +60,59 @@ final class BatchCalls<K, V> {
         }
         List<CompletableFuture<Batch<K, Read<V>>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
-            List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
-            PendingCall call = calls.call(
-                    chunkKeys.get(0),
-                    (id, epoch, deadline, origin) ->
-                            new ClientRequest.GetAll(id, epoch, deadline, chunkKeys, options.wireLevel(), isUse),
-                    false,
-                    true,
-                    options);
-            parts.add(submit(call, chunk, (result, key, found) -> found.put(key, codec.read(result, null))));
+            PendingCall call = calls.call(chunk.get(0).wireKey(), request(chunk, options, isUse), false, true, options);
+            parts.add(isUse ? readCompletely(call, chunk, List.of(), options) : read(call, chunk));
         }
         return together("getAll", wrong, parts);
+    }
+
+    private PendingCall.Shape request(List<Item<K>> chunk, CallOptions options, boolean isUse) {
+        List<Key> keys = chunk.stream().map(Item::wireKey).toList();
+        return (id, epoch, deadline, origin) ->
+                new ClientRequest.GetAll(id, epoch, deadline, keys, options.wireLevel(), isUse);
+    }
+
+    private CompletableFuture<Batch<K, Read<V>>> read(PendingCall call, List<Item<K>> chunk) {
+        return submit(call, chunk, (result, key, found) -> found.put(key, codec.read(result, null)));
+    }
+
+    /** Reads {@code chunk} with {@code call}, and then the keys that did not fit into its reply and those in {@code later}. */
+    private CompletableFuture<Batch<K, Read<V>>> readCompletely(
+            PendingCall call, List<Item<K>> chunk, List<Item<K>> later, CallOptions options) {
+        return read(call, chunk).thenCompose(part -> {
+            List<Item<K>> rest = omitted(call, chunk);
+            // The node reads all requested values, so request only about as many as fit.
+            int size = rest.isEmpty() ? 2 * chunk.size() : Math.max(1, chunk.size() - rest.size());
+            rest.forEach(item -> part.failed().remove(item.key()));
+            rest.addAll(later);
+            if (rest.isEmpty()) {
+                return CompletableFuture.completedFuture(part);
+            }
+            List<Item<K>> next = rest.subList(0, Math.min(size, rest.size()));
+            return readCompletely(
+                            call.continuation(request(next, options, true)),
+                            next,
+                            rest.subList(next.size(), rest.size()),
+                            options)
+                    .thenApply(more -> {
+                        part.done().putAll(more.done());
+                        part.failed().putAll(more.failed());
+                        return part;
+                    });
+        });
+    }
+
+    /** Returns the keys whose values did not fit into the reply to a completed call. */
+    private List<Item<K>> omitted(PendingCall call, List<Item<K>> chunk) {
+        List<Item<K>> omitted = new ArrayList<>();
+        if (!call.reply().isCompletedExceptionally() && call.reply().join() instanceof ClientReply.Many many) {
+            for (int i = 0; i < Math.min(chunk.size(), many.results().size()); i++) {
+                if (ClientReply.Failed.REPLY_FULL.equals(many.results().get(i))) {
+                    omitted.add(chunk.get(i));
+                }
+            }
+        }
+        return omitted;
     }
 
     CompletableFuture<Batch<K, Receipt>> putAll(Map<? extends K, ? extends V> entries, CallOptions options) {

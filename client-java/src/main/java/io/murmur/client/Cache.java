@@ -480,8 +480,8 @@ public final class Cache<K, V> {
     }
 
     /**
-     * Several gets in few messages; each key on its own, there is no snapshot over them. Never fails as a whole. A reply is bounded, so
-     * of many large values some keys may fail as overloaded: ask for them again, fewer at once.
+     * Several gets in few messages; each key on its own, there is no snapshot over them. Never fails as a whole. Values that do not
+     * fit into one reply (8 MiB) are fetched with further requests, all within the one timeout.
      */
     public CompletableFuture<Batch<K, V>> getAll(Collection<? extends K> wanted, CallOptions options) {
         return batches.getAll(wanted, options);

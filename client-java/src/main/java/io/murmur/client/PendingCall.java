@@ -96,6 +96,11 @@ final class PendingCall {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /** Returns a call for the rest of this call's work, with the same routing and the same deadline. */
+    PendingCall continuation(Shape rest) {
+        return new PendingCall(key, rest, isWrite, prefersFirstOwner, deadlineNanos);
+    }
+
     @Nullable
     Key key() {
         return key;

@@ -2,16 +2,21 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.Batch;
+import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +140,41 @@ class RespKeysTest {
                 .isEqualTo(
                         "(error) ERR the values are more than 67108864 bytes together; ask for fewer keys at a time");
         assertThat(say(0, "EXISTS" + names)).isEqualTo("9000");
+    }
+
+    @Test
+    void readsMoreValuesThanFitIntoOneInternalReply() throws Exception {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (int i = 0; i < 30; i++) {
+            values.put("k" + i, i + "x".repeat(400_000));
+        }
+        String keys = String.join(" ", values.keySet());
+        String pairs =
+                values.keySet().stream().map(key -> key + " " + values.get(key)).collect(Collectors.joining(" "));
+        assertThat(say(0, "MSET " + pairs)).isEqualTo("OK");
+
+        assertThat(say(1, "EXISTS " + keys + " absent")).isEqualTo("30");
+        assertThat(say(2, "TOUCH " + keys)).isEqualTo("30");
+        assertThat(say(1, "MGET " + keys + " absent"))
+                .isEqualTo("[\"" + String.join("\", \"", values.values()) + "\", nil]");
+        assertThat(say(1, "DEL " + keys)).isEqualTo("30");
+    }
+
+    @Test
+    void javaClientReadsMoreValuesThanFitIntoOneReply() {
+        Map<String, String> values = new LinkedHashMap<>();
+        try (MurmurClient client = cluster.client()) {
+            for (int i = 0; i < 30; i++) {
+                // One hash tag puts all keys into one request.
+                values.put("{k}" + i, i + "x".repeat(400_000));
+            }
+            values.forEach(TestCluster.strings(client)::put);
+
+            Batch<String, String> found = TestCluster.strings(client).getAll(values.keySet());
+
+            assertThat(found.failed()).isEmpty();
+            assertThat(found.done()).isEqualTo(values);
+        }
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.murmur.quorum;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
-import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import java.util.Arrays;
@@ -16,7 +15,7 @@ final class MultiKeyReply {
 
     private final Result[] results;
     private final BiConsumer<List<Result>, @Nullable TraceRecorder> then;
-    private final long maxBytes;
+
     private @Nullable TraceRecorder slowest;
     private long bytesLeft;
     private int missing;
@@ -27,7 +26,6 @@ final class MultiKeyReply {
      */
     MultiKeyReply(int size, long maxBytes, BiConsumer<List<Result>, @Nullable TraceRecorder> then) {
         this.results = new Result[size];
-        this.maxBytes = maxBytes;
         this.bytesLeft = maxBytes;
         this.then = then;
         this.missing = size;
@@ -53,8 +51,7 @@ final class MultiKeyReply {
         if (result instanceof ClientReply.Value value && value.cell() != null) {
             bytesLeft -= value.cell().value().length;
             if (bytesLeft < 0) {
-                return new Failed(new Failure.Overloaded(
-                        "the reply would exceed " + maxBytes + " bytes; ask for fewer keys at once"));
+                return Failed.REPLY_FULL;
             }
         }
         return result;

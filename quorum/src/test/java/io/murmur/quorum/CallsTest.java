@@ -263,9 +263,7 @@ class CallsTest {
         List<Result> results = many(narrow);
         assertThat(results.subList(0, 3))
                 .allSatisfy(result -> assertThat(result).isInstanceOf(Value.class));
-        assertThat(((Failure.Overloaded) failure(results.get(3))).where())
-                .contains("10 bytes")
-                .contains("fewer keys");
+        assertThat(results.get(3)).isEqualTo(ClientReply.Failed.REPLY_FULL);
     }
 
     @Test

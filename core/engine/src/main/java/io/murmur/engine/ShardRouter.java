@@ -288,8 +288,7 @@ final class ShardRouter {
             if (result instanceof ClientReply.Value value && value.cell() != null) {
                 bytesLeft -= value.cell().value().length;
                 if (bytesLeft < 0) {
-                    return new ClientReply.Failed(
-                            new Failure.Overloaded("one reply has no room for all these values; ask for fewer keys"));
+                    return ClientReply.Failed.REPLY_FULL;
                 }
             }
             return result;

@@ -114,5 +114,12 @@ public sealed interface ClientReply extends Message.Reply {
     }
 
     /** A call failed, in a named way. */
-    record Failed(Failure failure) implements Result {}
+    record Failed(Failure failure) implements Result {
+
+        /**
+         * The result of a {@link ClientRequest.GetAll} for a key whose value did not fit into the reply. Every reply has
+         * room for one value, so a caller that requests these keys again makes progress.
+         */
+        public static final Failed REPLY_FULL = new Failed(new Failure.Overloaded("the reply is full"));
+    }
 }

@@ -154,7 +154,7 @@ final class StoredEntries<K, V> {
         batch.done()
                 .forEach((key, bytes) -> decoded(key, bytes)
                         .ifPresent(value -> found.put(key, new Held<>(bytes, value, Optional.empty()))));
-        // One answer has no room for many large values: the others are asked for alone.
+        // Retries each failed key, and throws if it fails again.
         for (K key : batch.failed().keySet()) {
             Held<V> held = get(key);
             if (held != null) {

@@ -21,12 +21,16 @@ import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the keyspace with requests to the cluster, and reports the changes to subscribers and waiting commands. */
@@ -131,13 +135,13 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then) {
-        List<Cell.@Nullable Live> found = new ArrayList<>(keys.size());
+        List<Cell.@Nullable Live> found = new ArrayList<>(Collections.nCopies(keys.size(), null));
         long[] bytes = {0};
         readAll(
                 call,
                 keys,
-                cell -> {
-                    found.add(cell);
+                (cell, index) -> {
+                    found.set(index, cell);
                     bytes[0] += cell == null ? 0 : cell.value().length;
                     if (bytes[0] > MAX_VALUE_BYTES) {
                         throw new CommandRefusal("ERR the values are more than " + MAX_VALUE_BYTES
@@ -150,22 +154,21 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void count(CommandCall call, List<byte[]> keys, LongConsumer then) {
         long[] count = {0};
-        readAll(call, keys, cell -> count[0] += cell == null ? 0 : 1, () -> then.accept(count[0]));
+        readAll(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> then.accept(count[0]));
     }
 
-    private void readAll(CommandCall call, List<byte[]> keys, Consumer<Cell.@Nullable Live> each, Runnable then) {
+    /** Passes each value and the index of its key to {@code each}, in any order. */
+    private void readAll(CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable then) {
+        List<Key> all = keys.stream().map(bytes -> key(call, bytes)).toList();
         batches(
                 call,
-                keys,
+                all,
                 batch -> new ClientRequest.GetAll(
                         0, 0, readDeadline(call), batch, call.levels().read()),
-                (key, result) -> {
-                    if (result instanceof ClientReply.Value value) {
-                        call.session().tracking().found(key, value.seen(), value.cell());
-                        each.accept(value.cell());
-                    } else {
-                        each.accept(null);
-                    }
+                (result, index) -> {
+                    ClientReply.Value value = (ClientReply.Value) result;
+                    call.session().tracking().found(all.get(index), value.seen(), value.cell());
+                    each.accept(value.cell(), index);
                 },
                 then);
     }
@@ -245,29 +248,23 @@ public final class ClusterKeyspace implements Keyspace {
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;
         }
-        List<byte[]> keys = new ArrayList<>();
         List<ClientRequest.Entry> entries = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {
-            keys.add(pairs.get(i));
             entries.add(new ClientRequest.Entry(key(call, pairs.get(i)), pairs.get(i + 1)));
         }
-        int[] from = {0};
         batches(
                 call,
-                keys,
-                batch -> {
-                    List<ClientRequest.Entry> part = entries.subList(from[0], from[0] + batch.size());
-                    from[0] += batch.size();
-                    return new ClientRequest.PutAll(
-                            0,
-                            0,
-                            writeDeadline(call),
-                            part,
-                            timeToLiveMillis,
-                            call.levels().write());
-                },
-                (key, result) -> {
+                entries,
+                batch -> new ClientRequest.PutAll(
+                        0,
+                        0,
+                        writeDeadline(call),
+                        batch,
+                        timeToLiveMillis,
+                        call.levels().write()),
+                (result, index) -> {
                     if (result instanceof ClientReply.Written written) {
+                        Key key = entries.get(index).key();
                         note(call, key, written);
                         notices.changed(call, key.bytes(), KeyChange.overwritten(timeToLiveMillis));
                     }
@@ -275,39 +272,62 @@ public final class ClusterKeyspace implements Keyspace {
                 then);
     }
 
-    /** Told of each key in turn. */
-    private interface Each {
-        void take(Key key, Result result);
-    }
-
-    /** As many keys at a time as a request may have, one part after another; a part with a failure is the last. */
-    private void batches(
-            CommandCall call, List<byte[]> keys, Function<List<Key>, ClientRequest> part, Each each, Runnable then) {
-        List<Key> all = new ArrayList<>(keys.size());
-        keys.forEach(bytes -> all.add(key(call, bytes)));
-        batch(call, all, part, each, then);
+    /**
+     * Sends the items in one request after another, and stops after a request with a failure.
+     *
+     * @param each receives each successful result, with the index of its item
+     */
+    private <T> void batches(
+            CommandCall call,
+            List<T> items,
+            Function<List<T>, ClientRequest> request,
+            ObjIntConsumer<Result> each,
+            Runnable then) {
+        Deque<Integer> pending = new ArrayDeque<>(items.size());
+        for (int index = 0; index < items.size(); index++) {
+            pending.add(index);
+        }
+        batch(
+                call,
+                pending,
+                ClientRequest.MAX_BATCH,
+                indexes -> request.apply(indexes.stream().map(items::get).toList()),
+                each,
+                then);
     }
 
     private void batch(
-            CommandCall call, List<Key> keys, Function<List<Key>, ClientRequest> part, Each each, Runnable then) {
-        if (keys.isEmpty()) {
-            then.run();
-            return;
+            CommandCall call,
+            Deque<Integer> pending,
+            int maxSize,
+            Function<List<Integer>, ClientRequest> request,
+            ObjIntConsumer<Result> each,
+            Runnable then) {
+        List<Integer> indexes = new ArrayList<>();
+        while (indexes.size() < maxSize && !pending.isEmpty()) {
+            indexes.add(pending.remove());
         }
-        List<Key> now = keys.subList(0, Math.min(keys.size(), ClientRequest.MAX_BATCH));
-        List<Key> later = keys.subList(now.size(), keys.size());
-        dispatch(call, part.apply(now), reply -> {
+        dispatch(call, request.apply(indexes), reply -> {
             List<Result> results = ((ClientReply.Many) reply).results();
             Failure failure = null;
+            int answered = 0;
             for (int i = 0; i < results.size(); i++) {
-                if (results.get(i) instanceof ClientReply.Failed failed) {
-                    failure = worse(failure, failed.failure());
+                if (!(results.get(i) instanceof ClientReply.Failed failed)) {
+                    answered++;
+                    each.accept(results.get(i), indexes.get(i));
+                } else if (failed.equals(ClientReply.Failed.REPLY_FULL)) {
+                    pending.addFirst(indexes.get(i));
                 } else {
-                    each.take(now.get(i), results.get(i));
+                    failure = worse(failure, failed.failure());
                 }
             }
-            if (failure == null) {
-                batch(call, later, part, each, then);
+            if (failure == null && pending.isEmpty()) {
+                then.run();
+            } else if (failure == null) {
+                // All requested values are read, so request only about as many as fit into a reply.
+                int size = answered < results.size() ? answered : Math.min(2 * answered, ClientRequest.MAX_BATCH);
+                // A new task, because replies from memory arrive at once and would overflow the stack.
+                call.session().loop().execute(() -> call.goOn(() -> batch(call, pending, size, request, each, then)));
             } else {
                 refuse(call, failure);
             }
@@ -454,7 +474,7 @@ public final class ClusterKeyspace implements Keyspace {
         }
         int to = Math.min(keys.size(), from + ClientRequest.MAX_BATCH);
         List<Key> part = keys.subList(from, to);
-        List<CasOutcome<Applied<R>>> outcomes = new ArrayList<>(java.util.Collections.nCopies(part.size(), null));
+        List<CasOutcome<Applied<R>>> outcomes = new ArrayList<>(Collections.nCopies(part.size(), null));
         int[] missing = {part.size()};
         for (int place = 0; place < part.size(); place++) {
             int at = place;
