@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.CallOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -82,6 +83,42 @@ class HttpTest {
                     .containsExactlyInAnyOrder("zone-a", "zone-b", "zone-c");
             assertThat(ring.path("owners")).hasSize(16);
             assertThat(ring.path("owners").path(0)).hasSize(3);
+        }
+    }
+
+    @Test
+    void metricsCountEveryKindOfRedisRequest() throws Exception {
+        Map<String, String> operations = Map.of(
+                "GET k",
+                "get",
+                "SET k 1",
+                "put",
+                "MGET k",
+                "get_all",
+                "MSET k 1",
+                "put_all",
+                "INCR k",
+                "change",
+                "HSET h a 1",
+                "change",
+                "MSETNX {k}a 1 {k}b 2",
+                "change_all",
+                "SCAN 0",
+                "list_keys",
+                "FLUSHDB",
+                "clear");
+        try (TestCluster cluster = TestCluster.started(folder, "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            for (Map.Entry<String, String> each : operations.entrySet()) {
+                String series = "murmur_request_duration_seconds_count{operation=\"" + each.getValue() + "\"}";
+                double before = value(metrics(cluster.node("a")), series);
+
+                assertThat(redis.say(each.getKey())).doesNotStartWith("(error)");
+
+                assertThat(value(metrics(cluster.node("a")), series))
+                        .as(each.getKey())
+                        .isGreaterThan(before);
+            }
         }
     }
 

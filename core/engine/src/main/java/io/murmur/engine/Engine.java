@@ -467,7 +467,7 @@ public final class Engine implements Receiver {
             ChangeFunction<R> change,
             Executor home,
             Consumer<CasOutcome<R>> then) {
-        router.change(key, sinceNanos, deadlineNanos, change, home, then);
+        router.shardOf(key).change(key, sinceNanos, deadlineNanos, change, home, then);
     }
 
     /**

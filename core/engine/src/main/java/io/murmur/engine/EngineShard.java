@@ -12,9 +12,11 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.engine.EngineEnvironment.OfShard;
+import io.murmur.engine.Latencies.Operation;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -25,6 +27,8 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
 import java.util.List;
 import java.util.Map;
@@ -155,12 +159,48 @@ public final class EngineShard {
             GroupFunction<R> change,
             Executor home,
             Consumer<CasOutcome<R>> then) {
-        if (loop.isCurrent()) {
-            quorum.changeAll(keys, sinceNanos, deadlineNanos, change, then);
-        } else {
-            loop.execute(() -> quorum.changeAll(
-                    keys, sinceNanos, deadlineNanos, change, outcome -> home.execute(() -> then.accept(outcome))));
-        }
+        run(
+                Operation.CHANGE_ALL,
+                sinceNanos,
+                home,
+                then,
+                done -> quorum.changeAll(keys, sinceNanos, deadlineNanos, change, done));
+    }
+
+    /** Changes a key of this shard atomically; see {@link QuorumShard#change}. Thread-safe. */
+    <R> void change(
+            Key key,
+            long sinceNanos,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Executor home,
+            Consumer<CasOutcome<R>> then) {
+        run(
+                Operation.CHANGE,
+                sinceNanos,
+                home,
+                then,
+                done -> quorum.change(key, sinceNanos, deadlineNanos, change, done));
+    }
+
+    /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */
+    void keys(KeysCall call, Executor home, Consumer<KeysOutcome> then) {
+        run(Operation.LIST_KEYS, clock.monotonicNanos(), home, then, done -> quorum.keys(call, done));
+    }
+
+    /** Starts a request on this shard's thread, records its latency, and runs {@code callback} on {@code home}. */
+    private <T> void run(
+            Operation operation, long sinceNanos, Executor home, Consumer<T> callback, Consumer<Consumer<T>> request) {
+        Executor caller = loop.isCurrent() ? Runnable::run : home;
+        loop.run(() -> request.accept(outcome -> {
+            latencies.record(operation, clock.monotonicNanos() - sinceNanos);
+            if (outcome instanceof CasOutcome.Failed<?> failed) {
+                latencies.recordFailure(failed.failure());
+            } else if (outcome instanceof KeysOutcome.Failed failed) {
+                latencies.recordFailure(failed.failure());
+            }
+            caller.execute(() -> callback.accept(outcome));
+        }));
     }
 
     /** Returns this shard's thread. From any thread. */

@@ -28,6 +28,8 @@ public final class Latencies {
         GET_ALL,
         PUT_ALL,
         CHANGE,
+        CHANGE_ALL,
+        LIST_KEYS,
         CLEAR,
         GET_RING
     }
@@ -104,9 +106,20 @@ public final class Latencies {
     public void note(ClientRequest request, ClientReply reply, long nanos) {
         record(operation(request), nanos);
         if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
-            Failure failure = failed.failure();
-            failures.merge(failure.name(), 1L, Long::sum);
+            recordFailure(failed.failure());
+        } else if (reply instanceof ClientReply.Many many) {
+            for (ClientReply.Result result : many.results()) {
+                if (result instanceof ClientReply.Failed failed && !failed.equals(ClientReply.Failed.REPLY_FULL)) {
+                    recordFailure(failed.failure());
+                    return;
+                }
+            }
         }
+    }
+
+    /** Counts one failed request. */
+    void recordFailure(Failure failure) {
+        failures.merge(failure.name(), 1L, Long::sum);
     }
 
     private Histogram histogram(Operation operation) {

@@ -1,7 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -131,44 +129,12 @@ final class ShardRouter {
     }
 
     /**
-     * Changes a key atomically, by the shard that owns it.
-     *
-     * @param home where the outcome is wanted
-     */
-    <R> void change(
-            Key key,
-            long sinceNanos,
-            long deadlineNanos,
-            ChangeFunction<R> change,
-            Executor home,
-            Consumer<CasOutcome<R>> then) {
-        EngineShard shard = shardOf(key);
-        if (shard.loop().isCurrent()) {
-            shard.quorum().change(key, sinceNanos, deadlineNanos, change, then);
-        } else {
-            shard.loop()
-                    .execute(() -> shard.quorum()
-                            .change(
-                                    key,
-                                    sinceNanos,
-                                    deadlineNanos,
-                                    change,
-                                    outcome -> home.execute(() -> then.accept(outcome))));
-        }
-    }
-
-    /**
      * Lists keys, by the shard that owns them.
      *
      * @param home where the outcome is wanted
      */
     void keys(KeysCall call, Executor home, Consumer<KeysOutcome> then) {
-        EngineShard shard = shards.get(shardOfSlot.applyAsInt(call.firstSlot()));
-        if (shard.loop().isCurrent()) {
-            shard.quorum().keys(call, then);
-        } else {
-            shard.loop().execute(() -> shard.quorum().keys(call, outcome -> home.execute(() -> then.accept(outcome))));
-        }
+        shards.get(shardOfSlot.applyAsInt(call.firstSlot())).keys(call, home, then);
     }
 
     /** One partition at a time: its owners are asked together. */

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
             "",
             "state: alive; suspect: silent, and others are being asked; unreachable: heard of, but it does not answer the"
                     + " node asked; dead; stopped: it said so; left: it was a member. role: member, joining, leaving, or none."
-                    + " partitions: owned now. share: of all that are owned, 100 % for all nodes together. load: bytes"
+                    + " partitions: owned now. share: of all that are owned, 100 %% for all nodes together. load: bytes"
                     + " stored. phi: how odd its silence is. epoch: of its ring. votes: on the next ring."
         },
         footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
