@@ -37,6 +37,7 @@ final class WireBytes {
     static long of(Key key, Cell cell) {
         return of(key)
                 + FINGERPRINT
+                + (cell.isRewrite() ? FINGERPRINT : 0)
                 + switch (cell) {
                     case Cell.Live live -> EXPIRY_AND_LENGTH + live.value().length;
                     case Cell.Tombstone ignored -> 0;

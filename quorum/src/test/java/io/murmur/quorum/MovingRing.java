@@ -348,7 +348,9 @@ final class MovingRing {
             Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, value);
             return new GroupFunction.Changed<>(
                     List.of(next, next),
-                    current.stream().map(Optional::ofNullable).toList());
+                    current.stream()
+                            .map(cell -> Optional.ofNullable(Cell.visible(cell, now)))
+                            .toList());
         };
         List<Key> keys = isPlanned || random.nextInt(3) > 0 ? OTHERS : List.of(Bench.KEY, OTHERS.get(1));
         node.shard.changeAll(keys, deadline, change, outcome -> {

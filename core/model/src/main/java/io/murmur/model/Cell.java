@@ -17,6 +17,20 @@ public sealed interface Cell {
 
     Version version();
 
+    /**
+     * Returns the version of the write that last changed the key, or {@link Version#ZERO} if none is known. It equals
+     * {@link #version} unless this cell is a {@linkplain #isRewrite rewrite}.
+     */
+    Version lastChange();
+
+    /**
+     * Returns whether the cluster stored this cell without changing the key: to complete a Paxos round, to lock or unlock
+     * the key, or to protect it from eviction.
+     */
+    default boolean isRewrite() {
+        return !lastChange().equals(version());
+    }
+
     /** The bytes this cell occupies in memory, about. */
     int weightBytes();
 
@@ -27,7 +41,12 @@ public sealed interface Cell {
      *     the coordinator; {@link #NEVER} for no expiry
      * @param value not to be changed
      */
-    record Live(Version version, long expiresAtMillis, byte[] value) implements Cell {
+    record Live(Version version, long expiresAtMillis, byte[] value, Version lastChange) implements Cell {
+
+        /** Creates a value that changes its key. */
+        public Live(Version version, long expiresAtMillis, byte[] value) {
+            this(version, expiresAtMillis, value, version);
+        }
 
         @Override
         public int weightBytes() {
@@ -38,6 +57,7 @@ public sealed interface Cell {
         public boolean equals(@Nullable Object other) {
             return other instanceof Live that
                     && version.equals(that.version)
+                    && lastChange.equals(that.lastChange)
                     && expiresAtMillis == that.expiresAtMillis
                     && Arrays.equals(value, that.value);
         }
@@ -55,7 +75,12 @@ public sealed interface Cell {
     }
 
     /** A deletion, kept so that older values that still travel cannot return. */
-    record Tombstone(Version version) implements Cell {
+    record Tombstone(Version version, Version lastChange) implements Cell {
+
+        /** Creates a deletion that changes its key. */
+        public Tombstone(Version version) {
+            this(version, version);
+        }
 
         @Override
         public int weightBytes() {
@@ -92,6 +117,12 @@ public sealed interface Cell {
     /** The value a reader may see at this moment, or null when there is none: no cell, a tombstone, or expired. */
     static @Nullable Live visible(@Nullable Cell cell, long wallMillis) {
         return cell instanceof Live live && wallMillis < live.expiresAtMillis ? live : null;
+    }
+
+    /** Returns the {@linkplain #visible visible} value, or else a tombstone with the key's {@link #lastChange}. */
+    static Cell valueOrTombstone(@Nullable Cell cell, long wallMillis) {
+        Live visible = visible(cell, wallMillis);
+        return visible != null ? visible : new Tombstone(cell == null ? Version.ZERO : cell.lastChange());
     }
 
     /**

@@ -11,6 +11,9 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
 
     static final int COUNTER_BITS = 16;
 
+    /** The lowest version, which no write has. */
+    public static final Version ZERO = new Version(0, new NodeId(0, 0));
+
     /** The greatest version of all that are older than a moment, in milliseconds since the Unix epoch, at least 1. */
     public static Version before(long wallMillis) {
         return new Version((wallMillis << COUNTER_BITS) - 1, NodeId.GREATEST);

@@ -40,7 +40,7 @@ final class CasBatch {
     private final List<Applied<?>> established = new ArrayList<>();
 
     private final List<Applied<?>> applied = new ArrayList<>();
-    private Cell.@Nullable Live state;
+    private Cell state;
     private boolean isChanged;
 
     private @Nullable GroupLock lock;
@@ -55,7 +55,7 @@ final class CasBatch {
         this.current = current;
         this.ballot = ballot;
         this.wallMillis = context.wallMillis();
-        this.state = Cell.visible(current, wallMillis);
+        this.state = Cell.valueOrTombstone(current, wallMillis);
     }
 
     /**
@@ -124,7 +124,7 @@ final class CasBatch {
 
     private void apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
-        Applied<?> one = call.apply(held, wallMillis, nowNanos);
+        Applied<?> one = call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos);
         Failure refusal = !call.isStep() && one.step() instanceof ChangeFunction.Step.Put<?> put
                 ? context.limits().refusalToReplace(call.track().key(), put.value(), held)
                 : null;
@@ -133,15 +133,17 @@ final class CasBatch {
             return;
         }
         applied.add(one);
+        Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
         switch (one.step()) {
             case ChangeFunction.Step.Keep<?> ignored -> {}
             case ChangeFunction.Step.Put<?> put -> {
-                state = new Cell.Live(ballot, put.expiresAtMillis(), put.value());
+                state = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
                 isChanged = true;
             }
-            case ChangeFunction.Step.Remove<?> ignored -> {
-                isChanged |= state != null || current instanceof Cell.Live;
-                state = null;
+            case ChangeFunction.Step.Remove<?> remove -> {
+                boolean removes = state instanceof Cell.Live || remove.isAlwaysChange();
+                isChanged |= removes || current instanceof Cell.Live;
+                state = new Cell.Tombstone(ballot, removes ? lastChange : state.lastChange());
             }
         }
     }
@@ -183,9 +185,9 @@ final class CasBatch {
         return current;
     }
 
-    /** Returns what the key is to hold. */
+    /** Returns the new cell of a batch that {@link #isChanged}. */
     Cell cell() {
-        return state == null ? new Cell.Tombstone(ballot) : state;
+        return state;
     }
 
     /** Returns what the key holds, under the new ballot. */
@@ -193,8 +195,8 @@ final class CasBatch {
         // A ghost stays one: a tombstone would be told as a deletion.
         Cell.Live visible = Cell.isGhost(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
         return visible == null
-                ? new Cell.Tombstone(ballot)
-                : new Cell.Live(ballot, visible.expiresAtMillis(), visible.value());
+                ? new Cell.Tombstone(ballot, state.lastChange())
+                : new Cell.Live(ballot, visible.expiresAtMillis(), visible.value(), visible.lastChange());
     }
 
     /**

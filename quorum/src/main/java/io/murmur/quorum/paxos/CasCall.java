@@ -62,6 +62,11 @@ public final class CasCall<R> {
         return change instanceof TransactionStep<?>;
     }
 
+    /** See {@link ChangeFunction#isRewrite}. */
+    boolean isRewrite() {
+        return change.isRewrite();
+    }
+
     /** Whether others wait until it has been done. */
     boolean isUrgent() {
         return TransactionStep.isUrgent(change);
@@ -131,8 +136,8 @@ public final class CasCall<R> {
     }
 
     /** Applies it, unless it is too late for that. */
-    Applied<R> apply(Cell.@Nullable Live current, long wallMillis, long nowNanos) {
-        ChangeFunction.Step<R> step = change.apply(current, wallMillis);
+    Applied<R> apply(Cell current, long wallMillis, long nowNanos) {
+        ChangeFunction.Step<R> step = change.applyToCell(current, wallMillis);
         boolean isTooLate = origin == null && !isStep() && nowNanos - track.startedNanos() > CallTimes.UNNAMED_NANOS;
         return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.answer()) : step, isTooLate);
     }

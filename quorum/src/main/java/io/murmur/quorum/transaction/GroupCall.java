@@ -63,18 +63,18 @@ final class GroupCall<R> {
      *
      * @param held what the keys hold, and others
      */
-    Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell.@Nullable Live> held, long wallMillis) {
-        List<Cell.@Nullable Live> current = new ArrayList<>();
-        keys.forEach(key -> current.add(held.get(key)));
+    Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell> held, long wallMillis) {
+        List<Cell> current = new ArrayList<>();
+        keys.forEach(key -> current.add(Cell.valueOrTombstone(held.get(key), wallMillis)));
         GroupFunction.Changed<R> changed = change.apply(Collections.unmodifiableList(current), wallMillis);
         applied = changed;
         Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
         for (int place = 0; place < keys.size(); place++) {
-            Cell.Live state = changed.next().get(place);
+            Cell state = changed.next().get(place);
             @SuppressWarnings("ReferenceEquality") // What stays as it is is returned as it came.
             boolean isSame = state == current.get(place);
             if (!isSame) {
-                next.put(keys.get(place), state);
+                next.put(keys.get(place), state instanceof Cell.Live live ? live : null);
             }
         }
         return next;

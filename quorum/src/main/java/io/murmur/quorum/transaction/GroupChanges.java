@@ -370,12 +370,16 @@ public final class GroupChanges {
     }
 
     /** Returns why keys may not hold what they are to hold; null when they may. */
-    private @Nullable Failure refusal(Map<Key, Cell.@Nullable Live> next, Map<Key, Cell.@Nullable Live> current) {
+    private @Nullable Failure refusal(Map<Key, Cell.@Nullable Live> next, Map<Key, Cell> current) {
         for (Map.Entry<Key, Cell.@Nullable Live> entry : next.entrySet()) {
             Cell.Live state = entry.getValue();
             Failure refusal = state == null
                     ? null
-                    : context.limits().refusalToReplace(entry.getKey(), state.value(), current.get(entry.getKey()));
+                    : context.limits()
+                            .refusalToReplace(
+                                    entry.getKey(),
+                                    state.value(),
+                                    Cell.visible(current.get(entry.getKey()), context.wallMillis()));
             if (refusal != null) {
                 return refusal;
             }
@@ -402,7 +406,7 @@ public final class GroupChanges {
 
         private final Decisions decisions;
         private final List<GroupCall<?>> calls;
-        private final Map<Key, Cell.@Nullable Live> found = new HashMap<>();
+        private final Map<Key, Cell> found = new HashMap<>();
         private List<Key> keys = List.of();
         private Version group;
         private long deadlineNanos;
@@ -539,8 +543,7 @@ public final class GroupChanges {
         /** Applies the calls one after another, as many as there is time and room for. */
         private void apply() {
             long wallMillis = context.wallMillis();
-            Map<Key, Cell.@Nullable Live> held = new HashMap<>();
-            found.forEach((key, cell) -> held.put(key, Cell.visible(cell, wallMillis)));
+            Map<Key, Cell> held = new HashMap<>(found);
             Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
             List<GroupCall<?>> applied = new ArrayList<>();
             long untilNanos = context.now() + MAX_APPLY_NANOS;
@@ -566,7 +569,7 @@ public final class GroupChanges {
                 changed.forEach((key, state) -> held.put(
                         key,
                         state == null
-                                ? null
+                                ? new Cell.Tombstone(context.hybridClock().stamp())
                                 : new Cell.Live(
                                         context.hybridClock().stamp(), state.expiresAtMillis(), state.value())));
                 call.isInDoubt(!changed.isEmpty());

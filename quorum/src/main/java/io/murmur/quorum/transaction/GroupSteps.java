@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
@@ -17,7 +18,7 @@ public final class GroupSteps {
     /** What has come of taking a key. */
     sealed interface Taken {
         /** It is taken; this is what it held. */
-        record Held(Cell.@Nullable Live former) implements Taken {}
+        record Held(Cell former) implements Taken {}
 
         /** Another change holds it. */
         record ByAnother(GroupLock lock) implements Taken {}
@@ -31,7 +32,13 @@ public final class GroupSteps {
      *
      * @param isPatient whether it waits while another change holds the key
      */
-    record Take(Version group, boolean isPatient) implements TransactionStep<Taken> {
+    record Take(Version group, boolean isPatient) implements TransactionStep<Taken>, ChangeFunction.OfCell<Taken> {
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
+
         @Override
         public boolean isToBeFollowed() {
             return true;
@@ -48,17 +55,19 @@ public final class GroupSteps {
         }
 
         @Override
-        public Step<Taken> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Step<Taken> applyToCell(Cell cell, long wallMillis) {
+            Cell.Live current = Cell.visible(cell, wallMillis);
             GroupLock lock = GroupLock.of(current);
             if (lock != null) {
                 boolean isOwn = lock.group().equals(group);
-                return new Step.Keep<>(isOwn ? new Taken.Held(lock.former()) : new Taken.ByAnother(lock));
+                Cell former = lock.former() == null ? new Cell.Tombstone(cell.lastChange()) : lock.former();
+                return new Step.Keep<>(isOwn ? new Taken.Held(former) : new Taken.ByAnother(lock));
             }
             if (current != null && current.value().length > Limits.VALUE_CEILING_BYTES - GroupLock.MOST_ADDED_BYTES) {
                 return new Step.Keep<>(new Taken.TooLong());
             }
             byte[] value = new GroupLock(group, current).value();
-            return new Step.Put<>(value, Cell.NEVER, new Taken.Held(current));
+            return new Step.Put<>(value, Cell.NEVER, new Taken.Held(cell));
         }
     }
 
@@ -79,6 +88,12 @@ public final class GroupSteps {
      */
     record Release(Version group, @Nullable GroupDecision decision, Cell.@Nullable Live next)
             implements TransactionStep<Boolean> {
+
+        @Override
+        public boolean isRewrite() {
+            return decision == null;
+        }
+
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             GroupLock lock = GroupLock.of(current);

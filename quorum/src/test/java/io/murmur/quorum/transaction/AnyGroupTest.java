@@ -109,7 +109,7 @@ class AnyGroupTest {
             GroupFunction<List<Boolean>> change = (current, now) -> {
                 Cell.Live changed = new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, Bench.bytes("changed"));
                 List<Boolean> found = new ArrayList<>();
-                current.forEach(cell -> found.add(cell != null));
+                current.forEach(cell -> found.add(cell instanceof Cell.Live));
                 return new GroupFunction.Changed<>(List.of(changed, changed), found);
             };
             anyNode().shard.changeAll(KEYS, deadline, change, outcome -> {
@@ -165,7 +165,7 @@ class AnyGroupTest {
             for (int call = 0; call < CALLS; call++) {
                 int added = call == REFUSED ? Limits.DEFAULT.maxValueBytes() : 1;
                 GroupFunction<Integer> change = (current, now) -> {
-                    Cell.Live before = current.get(0);
+                    Cell.Live before = Cell.visible(current.get(0), now);
                     int length = before == null ? 0 : before.value().length;
                     Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, new byte[length + added]);
                     return new GroupFunction.Changed<>(List.of(next, next), length);

@@ -66,8 +66,10 @@ class DecisionPauseTest {
         private void change() {
             changing++;
             GroupFunction<Boolean> grow = (current, now) -> {
-                Cell.Live next =
-                        new Cell.Live(new Version(1, Bench.SELF), Cell.NEVER, new byte[length(current.get(0)) + 1]);
+                Cell.Live next = new Cell.Live(
+                        new Version(1, Bench.SELF),
+                        Cell.NEVER,
+                        new byte[length(Cell.visible(current.get(0), now)) + 1]);
                 return new GroupFunction.Changed<>(List.of(next, next), true);
             };
             anyNode().shard.changeAll(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);

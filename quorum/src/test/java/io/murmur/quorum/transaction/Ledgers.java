@@ -122,12 +122,13 @@ final class Ledgers extends FaultyNodes {
     private static GroupFunction<List<List<String>>> addingTo(Call call) {
         return (current, now) -> {
             List<List<String>> before = new ArrayList<>();
-            List<Cell.@Nullable Live> next = new ArrayList<>();
-            for (Cell.Live cell : current) {
+            List<Cell> next = new ArrayList<>();
+            for (Cell held : current) {
+                Cell.Live cell = Cell.visible(held, now);
                 before.add(words(cell));
                 next.add(
                         call.isRead()
-                                ? cell
+                                ? held
                                 : new Cell.Live(
                                         new io.murmur.model.Version(1, Bench.SELF),
                                         Cell.NEVER,

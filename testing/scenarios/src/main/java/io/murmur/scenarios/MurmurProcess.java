@@ -142,6 +142,15 @@ final class MurmurProcess implements SimulatedProcess {
         }
     }
 
+    /** Returns the engine, for scenarios that call it directly. */
+    Engine engine() {
+        return engine;
+    }
+
+    long monotonicNanos() {
+        return environment.clock().monotonicNanos();
+    }
+
     private EngineEnvironment environment() {
         Liveness liveness = node -> environment.liveness().isAlive(node) && !isConvicted(node);
         return new EngineEnvironment(

@@ -55,6 +55,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -551,6 +552,22 @@ enum PlantedBug {
                     then.accept(new PromiseOutcome.Kept());
                 }
             };
+        }
+    },
+
+    /** Cells do not record their last change, so that {@code WATCH} compares only values. */
+    WATCH_COMPARES_VALUES(Scenario.ATOMIC) {
+        @Override
+        Storage inStorage(Storage storage) {
+            return withLastChange(storage, version -> Version.ZERO);
+        }
+    },
+
+    /** Every new version counts as a change, so that reads abort the transactions that watch the key. */
+    REWRITE_COUNTS_AS_CHANGE(Scenario.ATOMIC) {
+        @Override
+        Storage inStorage(Storage storage) {
+            return withLastChange(storage, version -> version);
         }
     },
 
@@ -1321,5 +1338,19 @@ enum PlantedBug {
         public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> then) {
             storage.scan(firstSlot, lastSlot, after, limit, then);
         }
+    }
+
+    /** Returns a storage that derives the last change of each cell from its version. */
+    private static Storage withLastChange(Storage storage, UnaryOperator<Version> lastChange) {
+        return new AlteredStorage(storage) {
+            @Override
+            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+                Version change = lastChange.apply(cell.version());
+                Cell altered = cell instanceof Cell.Live live
+                        ? new Cell.Live(live.version(), live.expiresAtMillis(), live.value(), change)
+                        : new Cell.Tombstone(cell.version(), change);
+                storage.write(key, altered, durability, then);
+            }
+        };
     }
 }

@@ -47,6 +47,9 @@ class MutantsTest {
                 // Killed by ConflictingSettingsTest.
                 PlantedBug.USE_CONFIGURED_CACHES,
                 PlantedBug.FOUND_WITHOUT_FIXED_SETTINGS,
+                // Killed by WatchTest.
+                PlantedBug.WATCH_COMPARES_VALUES,
+                PlantedBug.REWRITE_COUNTS_AS_CHANGE,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
                 // Killed by DurablePromiseTest.

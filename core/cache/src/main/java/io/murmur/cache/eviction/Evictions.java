@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Eviction of values from all their owners, by age or one by one.
@@ -147,15 +148,28 @@ final class Evictions {
     private void renew(Key key, long upToTimestamp, int rounds, Consumer<Boolean> then) {
         change(
                 key,
-                (current, wallMillis) -> current != null
-                                && Long.compareUnsigned(current.version().timestamp(), upToTimestamp) <= 0
-                        ? new ChangeFunction.Step.Put<>(current.value(), current.expiresAtMillis(), true)
-                        : new ChangeFunction.Step.Keep<>(false),
+                new Renewal(upToTimestamp),
                 // The others may have answered first. A read waits for the own write, which forgets all uses.
                 isDone -> environment.storage().read(key, ignored -> {
                     environment.storage().uses().set(new Uses.Used(key, rounds - 1, true));
                     then.accept(isDone);
                 }));
+    }
+
+    /** Gives a value a new version, unless it is already newer than a timestamp. */
+    private record Renewal(long upToTimestamp) implements ChangeFunction<Boolean> {
+
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            return current != null && Long.compareUnsigned(current.version().timestamp(), upToTimestamp) <= 0
+                    ? new Step.Put<>(current.value(), current.expiresAtMillis(), true)
+                    : new Step.Keep<>(false);
+        }
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
     }
 
     /** Changes a key, unless its value is known to be gone, and tells whether it was changed. */

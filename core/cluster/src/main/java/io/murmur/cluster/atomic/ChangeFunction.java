@@ -18,6 +18,29 @@ public interface ChangeFunction<R> {
      */
     Step<R> apply(Cell.@Nullable Live current, long wallMillis);
 
+    /** Applies this function to the key's {@linkplain Cell#valueOrTombstone value or tombstone}. */
+    default Step<R> applyToCell(Cell current, long wallMillis) {
+        return apply(Cell.visible(current, wallMillis), wallMillis);
+    }
+
+    /** Returns whether the cell that this function stores is a {@linkplain Cell#isRewrite rewrite}. */
+    default boolean isRewrite() {
+        return false;
+    }
+
+    /** A function that needs the {@linkplain Cell#lastChange last change} of a key, even of one without a value. */
+    @FunctionalInterface
+    interface OfCell<R> extends ChangeFunction<R> {
+
+        @Override
+        Step<R> applyToCell(Cell current, long wallMillis);
+
+        @Override
+        default Step<R> apply(Cell.@Nullable Live current, long wallMillis) {
+            return applyToCell(Cell.valueOrTombstone(current, wallMillis), wallMillis);
+        }
+    }
+
     /** What owners keep of an answer, to give it again when a client asks twice; null for nothing. */
     default byte @Nullable [] kept(R answer) {
         throw new IllegalStateException("no client asks for this twice");
@@ -43,7 +66,17 @@ public interface ChangeFunction<R> {
          */
         record Put<R>(byte[] value, long expiresAtMillis, R answer) implements Step<R> {}
 
-        /** The key is to hold nothing. */
-        record Remove<R>(R answer) implements Step<R> {}
+        /**
+         * Deletes the key.
+         *
+         * @param isAlwaysChange whether this changes even a key without a value, as when a script sets and then deletes it
+         */
+        record Remove<R>(R answer, boolean isAlwaysChange) implements Step<R> {
+
+            /** Deletes the value if there is one. */
+            public Remove(R answer) {
+                this(answer, false);
+            }
+        }
     }
 }

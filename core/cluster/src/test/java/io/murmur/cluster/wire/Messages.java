@@ -718,7 +718,11 @@ final class Messages {
     }
 
     static Arbitrary<Cell> cells() {
-        return Arbitraries.oneOf(versions().map(Cell.Tombstone::new), liveCells());
+        return Arbitraries.oneOf(
+                versions().map(Cell.Tombstone::new),
+                liveCells(),
+                Combinators.combine(versions(), versions()).as(Cell.Tombstone::new),
+                Combinators.combine(versions(), millis(), values(), versions()).as(Cell.Live::new));
     }
 
     static Arbitrary<Ring> rings() {

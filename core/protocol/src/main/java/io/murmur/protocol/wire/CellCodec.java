@@ -16,6 +16,9 @@ public final class CellCodec {
     private static final int LIVE_WITH_EXPIRY = 2;
     private static final int ABSENT = 3;
 
+    /** Precedes a rewritten cell, together with its last change. */
+    private static final int REWRITE = 4;
+
     private static final int MAX_CACHE_BYTES = 65;
     private static final @Nullable String[] RECENT_NAMES = new String[256];
     private static final @Nullable NodeId[] RECENT_NODES = new NodeId[256];
@@ -105,6 +108,10 @@ public final class CellCodec {
     }
 
     public static void writeCell(WireWriter out, @Nullable Cell cell) {
+        if (cell != null && cell.isRewrite()) {
+            out.writeByte(REWRITE);
+            writeVersion(out, cell.lastChange());
+        }
         if (cell == null) {
             out.writeByte(ABSENT);
         } else if (cell instanceof Cell.Tombstone tombstone) {
@@ -134,13 +141,26 @@ public final class CellCodec {
 
     public static @Nullable Cell readOptionalCell(WireReader in) {
         int kind = in.readByte();
-        return switch (kind) {
-            case ABSENT -> null;
-            case TOMBSTONE -> new Cell.Tombstone(readVersion(in));
-            case LIVE -> new Cell.Live(readVersion(in), Cell.NEVER, in.readBytes(Limits.VALUE_CEILING_BYTES));
-            case LIVE_WITH_EXPIRY ->
-                new Cell.Live(readVersion(in), in.readLong(), in.readBytes(Limits.VALUE_CEILING_BYTES));
-            default -> throw new MalformedException("unknown kind of cell: " + kind);
-        };
+        if (kind == ABSENT) {
+            return null;
+        }
+        Version rewritten = null;
+        if (kind == REWRITE) {
+            rewritten = readVersion(in);
+            kind = in.readByte();
+        }
+        if (kind != TOMBSTONE && kind != LIVE && kind != LIVE_WITH_EXPIRY) {
+            throw new MalformedException("unknown kind of cell: " + kind);
+        }
+        Version version = readVersion(in);
+        if (version.equals(rewritten)) {
+            throw new MalformedException("a cell that is a rewrite of itself");
+        }
+        Version lastChange = rewritten == null ? version : rewritten;
+        if (kind == TOMBSTONE) {
+            return new Cell.Tombstone(version, lastChange);
+        }
+        long expiresAtMillis = kind == LIVE ? Cell.NEVER : in.readLong();
+        return new Cell.Live(version, expiresAtMillis, in.readBytes(Limits.VALUE_CEILING_BYTES), lastChange);
     }
 }

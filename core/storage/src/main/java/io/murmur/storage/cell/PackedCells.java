@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   8  node of the version, as a number
  *  10  cache, as a number
  *  12  length of the key, kind, length of the value
- *  16  expiry, where there is one; the key; the value; perhaps bytes that are not used
+ *  16  expiry, where there is one; timestamp and node of a rewrite's last change; the key; the value; perhaps bytes that are not used
  * </pre>
  *
  * <p>A value of 100 bytes with a key of 24 takes 152 bytes of heap; as a key, a cell and a version they would take 224, and five objects to
@@ -50,6 +50,11 @@ public final class PackedCells {
     private static final int TOMBSTONE = 0;
     private static final int LIVE = 1;
     private static final int LIVE_WITH_EXPIRY = 2;
+
+    /** A value that is a {@linkplain Cell#isRewrite rewrite}. Its record always has an expiry. */
+    private static final int REWRITE = 3;
+
+    private static final int LAST_CHANGE_AT = BODY_AT + Long.BYTES;
 
     /** Larger values are not copied with each read. */
     private static final int LARGEST_PACKED_VALUE = 2048;
@@ -154,7 +159,7 @@ public final class PackedCells {
     /** Less than 0 when it is not to be packed. */
     public static int packedLength(Key key, Cell cell) {
         return switch (cell) {
-            case Cell.Tombstone ignored -> BODY_AT + key.bytes().length;
+            case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
                 live.value().length > LARGEST_PACKED_VALUE
                         ? -1
@@ -163,23 +168,32 @@ public final class PackedCells {
     }
 
     private static int kindOf(Cell.Live live) {
+        if (live.isRewrite()) {
+            return REWRITE;
+        }
         return live.expiresAtMillis() == Cell.NEVER ? LIVE : LIVE_WITH_EXPIRY;
     }
 
     private static int bodyAt(int kind) {
-        return kind == LIVE_WITH_EXPIRY ? BODY_AT + Long.BYTES : BODY_AT;
+        return switch (kind) {
+            case REWRITE -> LAST_CHANGE_AT + Long.BYTES + Short.BYTES;
+            case LIVE_WITH_EXPIRY -> BODY_AT + Long.BYTES;
+            default -> BODY_AT;
+        };
     }
 
     /** Writes a record to the beginning of an array that is long enough. Returns false, and writes nothing, when no number is left for its node or its cache. */
     public boolean pack(byte[] packed, Key key, Cell cell) {
         int node = nodes.numberOf(cell.version().node());
         int cache = caches.numberOf(key.cache());
-        if (node < 0 || cache < 0) {
+        int kind = cell instanceof Cell.Live live ? kindOf(live) : TOMBSTONE;
+        int changedBy = kind == REWRITE ? nodes.numberOf(cell.lastChange().node()) : node;
+        if (node < 0 || cache < 0 || changedBy < 0) {
             return false;
         }
         int valueBytes = cell instanceof Cell.Live live ? live.value().length : 0;
         byte[] name = key.bytes();
-        int kind = cell instanceof Cell.Live live ? kindOf(live) : TOMBSTONE;
+
         int at = bodyAt(kind);
         LONG.set(packed, 0, cell.version().timestamp());
         SHORT.set(packed, NODE_AT, (short) node);
@@ -187,8 +201,12 @@ public final class PackedCells {
         INT.set(packed, STATE_AT, name.length | (kind << KIND_SHIFT) | (valueBytes << VALUE_SHIFT));
         System.arraycopy(name, 0, packed, at, name.length);
         if (cell instanceof Cell.Live live) {
-            if (kind == LIVE_WITH_EXPIRY) {
+            if (kind != LIVE) {
                 LONG.set(packed, BODY_AT, live.expiresAtMillis());
+            }
+            if (kind == REWRITE) {
+                LONG.set(packed, LAST_CHANGE_AT, live.lastChange().timestamp());
+                SHORT.set(packed, LAST_CHANGE_AT + NODE_AT, (short) changedBy);
             }
             System.arraycopy(live.value(), 0, packed, at + name.length, valueBytes);
         }
@@ -212,14 +230,21 @@ public final class PackedCells {
             return ((Whole) record).cell;
         }
         int state = state(packed);
-        Version version = new Version((long) LONG.get(packed, 0), nodes.name((short) SHORT.get(packed, NODE_AT)));
+        Version version = version(packed, 0);
         int kind = kind(state);
         if (kind == TOMBSTONE) {
             return new Cell.Tombstone(version);
         }
-        long expiry = kind == LIVE_WITH_EXPIRY ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
+        long expiry = kind != LIVE ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
         return new Cell.Live(
-                version, expiry, Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + (state >>> VALUE_SHIFT)));
+                version,
+                expiry,
+                Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + (state >>> VALUE_SHIFT)),
+                kind == REWRITE ? version(packed, LAST_CHANGE_AT) : version);
+    }
+
+    private Version version(byte[] packed, int at) {
+        return new Version((long) LONG.get(packed, at), nodes.name((short) SHORT.get(packed, at + NODE_AT)));
     }
 
     public Key key(Object record) {

@@ -42,7 +42,7 @@ final class LongCells {
         }
         byte[] value = live.value();
         row.writeByte(IN_PARTS);
-        CellCodec.writeCell(row, new Cell.Live(live.version(), live.expiresAtMillis(), NOTHING));
+        CellCodec.writeCell(row, new Cell.Live(live.version(), live.expiresAtMillis(), NOTHING, live.lastChange()));
         row.writeCount(value.length, Limits.VALUE_CEILING_BYTES);
         for (int from = 0; from < value.length; from += PART_BYTES) {
             Part part = new Part(value, from);
@@ -62,7 +62,7 @@ final class LongCells {
         for (int from = 0; from < value.length; from += PART_BYTES) {
             store.get(in.readVarint(), new Part(value, from));
         }
-        return new Cell.Live(cell.version(), ((Cell.Live) cell).expiresAtMillis(), value);
+        return new Cell.Live(cell.version(), ((Cell.Live) cell).expiresAtMillis(), value, cell.lastChange());
     }
 
     /** A stretch of a value, which is written from its array and read into it. */

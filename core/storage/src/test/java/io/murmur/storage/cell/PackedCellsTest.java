@@ -73,6 +73,8 @@ class PackedCellsTest {
             for (int node = 1; node <= 2; node++) {
                 Version version = new Version(timestamp, new NodeId(0, node));
                 cells.add(new Cell.Tombstone(version));
+                cells.add(new Cell.Tombstone(version, Version.ZERO));
+                cells.add(new Cell.Live(version, 7, new byte[90], new Version(3, new NodeId(0, 3))));
                 for (int length : new int[] {0, 100, 101, 2048, 2049}) {
                     byte[] value = new byte[length];
                     random.nextBytes(value);

@@ -135,7 +135,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then) {
-        List<Cell.@Nullable Live> found = new ArrayList<>(Collections.nCopies(keys.size(), null));
+        List<Cell.@Nullable Live> found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
         long[] bytes = {0};
         readAll(
                 call,

@@ -3,13 +3,13 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.cluster.atomic.GroupFunction.Changed;
+import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.LongWork;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -40,10 +40,10 @@ final class StagedCall<R> {
     /** It takes too long for a shard, which found this in the keys. */
     private static final class Postponed extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        final transient List<Cell.@Nullable Live> found;
+        final transient List<Cell> found;
         final long wallMillis;
 
-        Postponed(List<Cell.@Nullable Live> found, long wallMillis) {
+        Postponed(List<Cell> found, long wallMillis) {
             super(null, null, false, false);
             this.found = found;
             this.wallMillis = wallMillis;
@@ -73,18 +73,18 @@ final class StagedCall<R> {
     }
 
     /** Returns a change of several keys as one of the only key that there is. */
-    static <R> ChangeFunction<R> alone(GroupFunction<R> change) {
+    static <R> ChangeFunction.OfCell<R> alone(GroupFunction<R> change) {
         return (current, now) -> {
-            GroupFunction.Changed<R> changed = change.apply(Collections.singletonList(current), now);
-            Cell.Live next = changed.next().get(0);
+            GroupFunction.Changed<R> changed = change.apply(List.of(current), now);
+            Cell next = changed.next().get(0);
             @SuppressWarnings("ReferenceEquality") // What stays as it is is returned as it came.
             boolean isSame = next == current;
             if (isSame) {
                 return new ChangeFunction.Step.Keep<>(changed.answer());
             }
-            return next == null
-                    ? new ChangeFunction.Step.Remove<>(changed.answer())
-                    : new ChangeFunction.Step.Put<>(next.value(), next.expiresAtMillis(), changed.answer());
+            return next instanceof Cell.Live live
+                    ? new ChangeFunction.Step.Put<>(live.value(), live.expiresAtMillis(), changed.answer())
+                    : new ChangeFunction.Step.Remove<>(changed.answer(), true);
         };
     }
 
@@ -101,15 +101,14 @@ final class StagedCall<R> {
         }
     }
 
-    private Changed<Outcome<R>> attempt(
-            List<Key> all, List<Cell.@Nullable Live> found, long wallMillis, boolean isBeside) {
+    private Changed<Outcome<R>> attempt(List<Key> all, List<Cell> found, long wallMillis, boolean isBeside) {
         StagedKeyspace staged = new StagedKeyspace(all, found, wallMillis, isBeside, keyspace.notices());
         try {
             R answer = work.on(staged);
-            List<Cell.@Nullable Live> states = staged.states();
+            List<Cell> states = staged.states();
             staged.afterwards(() -> {
                 for (int place = 0; place < states.size(); place++) {
-                    call.session().tracking().expires(all.get(place), states.get(place));
+                    call.session().tracking().expires(all.get(place), Cell.visible(states.get(place), wallMillis));
                 }
             });
             return new Changed<>(states, new Outcome<>(answer, staged.afterwards(), null));
@@ -120,7 +119,7 @@ final class StagedCall<R> {
         }
     }
 
-    private Changed<Outcome<R>> nothing(List<Cell.@Nullable Live> found, RuntimeException why) {
+    private Changed<Outcome<R>> nothing(List<Cell> found, RuntimeException why) {
         return new Changed<>(found, new Outcome<>(null, List.of(), why));
     }
 
@@ -150,18 +149,18 @@ final class StagedCall<R> {
         List<Key> all = List.copyOf(keys);
         LongWork.of(call, () -> attempt(all, postponed.found, postponed.wallMillis, true), done -> {
             if (done.answer().thrown() == null) {
-                decide(all, (found, now) -> ifStill(postponed.found, done, found, now));
+                decide(all, (found, now) -> ifStill(postponed, done, found, now));
             } else {
                 told(done.answer());
             }
         });
     }
 
-    private Changed<Outcome<R>> ifStill(
-            List<Cell.@Nullable Live> before, Changed<Outcome<R>> done, List<Cell.@Nullable Live> found, long now) {
-        List<Cell.@Nullable Live> next = new ArrayList<>();
+    private Changed<Outcome<R>> ifStill(Postponed postponed, Changed<Outcome<R>> done, List<Cell> found, long now) {
+        List<Cell> before = postponed.found;
+        List<Cell> next = new ArrayList<>();
         for (int place = 0; place < found.size(); place++) {
-            if (!Keyspace.isSame(before.get(place), found.get(place))) {
+            if (!KeySnapshot.of(before.get(place), postponed.wallMillis).matches(found.get(place))) {
                 return nothing(found, new Postponed(found, now));
             }
             @SuppressWarnings("ReferenceEquality") // What stays as it is is returned as it came.

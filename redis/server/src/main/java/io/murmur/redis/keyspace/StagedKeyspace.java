@@ -3,7 +3,6 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.pubsub.KeyChange;
@@ -32,9 +31,6 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     private static final String NOT_HERE =
             "ERR commands that go through all keys are not done in a transaction or a script";
-
-    /** That of values whose real one is yet to come. */
-    private static final Version NONE = new Version(0, new NodeId(0, 0));
 
     /** Keys are needed that were not taken: all begins anew with them. */
     static final class KeyMissing extends RuntimeException {
@@ -83,7 +79,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private static final long MOST_NANOS = 5_000_000_000L;
 
     private final KeyNotices notices;
-    private final Map<Key, Cell.@Nullable Live> states = new TreeMap<>();
+    private final Map<Key, Cell> states = new TreeMap<>();
     private final Set<Key> used = new HashSet<>();
     private final List<Runnable> afterwards = new ArrayList<>();
     private final long wallMillis;
@@ -95,8 +91,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      * @param isBeside whether no shard waits for the work
      * @param notices tells what has become of the keys, once it has
      */
-    StagedKeyspace(
-            List<Key> keys, List<Cell.@Nullable Live> current, long wallMillis, boolean isBeside, KeyNotices notices) {
+    StagedKeyspace(List<Key> keys, List<Cell> current, long wallMillis, boolean isBeside, KeyNotices notices) {
         this.notices = notices;
         this.wallMillis = wallMillis;
         this.isBeside = isBeside;
@@ -106,7 +101,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     /** Returns what the keys are to hold, in their order; the same objects as before where nothing has changed. */
-    List<Cell.@Nullable Live> states() {
+    List<Cell> states() {
         return new ArrayList<>(states.values());
     }
 
@@ -160,10 +155,10 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return afterwards;
     }
 
-    /** Returns what a key holds by now. */
-    public Cell.@Nullable Live found(Key key) {
+    /** Returns the current {@linkplain Cell#valueOrTombstone value or tombstone} of a key. */
+    public Cell found(Key key) {
         expect(List.of(key));
-        return Cell.visible(states.get(key), wallMillis);
+        return Cell.valueOrTombstone(states.get(key), wallMillis);
     }
 
     private void expect(List<Key> keys) {
@@ -191,7 +186,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private void hold(CommandCall call, byte[] bytes, byte[] value, long expiresAtMillis) {
-        states.put(key(call, bytes), new Cell.Live(NONE, expiresAtMillis, value));
+        states.put(key(call, bytes), new Cell.Live(Version.ZERO, expiresAtMillis, value));
+    }
+
+    private void remove(CommandCall call, byte[] bytes) {
+        if (held(call, bytes) != null) {
+            states.put(key(call, bytes), new Cell.Tombstone(Version.ZERO));
+        }
     }
 
     private void notice(CommandCall call, byte[] key, KeyChange made) {
@@ -210,7 +211,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         switch (step) {
             case ChangeFunction.Step.Keep<R> ignored -> {}
             case ChangeFunction.Step.Put<R> put -> hold(call, bytes, put.value(), put.expiresAtMillis());
-            case ChangeFunction.Step.Remove<R> ignored -> states.put(key(call, bytes), null);
+            case ChangeFunction.Step.Remove<R> ignored -> remove(call, bytes);
         }
         return step.answer();
     }
@@ -264,7 +265,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public void delete(CommandCall call, byte[] key, Runnable then) {
         notice(call, key, KeyChange.removed(held(call, key)));
-        states.put(key(call, key), null);
+        remove(call, key);
         then.run();
     }
 

@@ -1,12 +1,10 @@
 package io.murmur.redis.session;
 
+import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.Reply;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,30 +58,7 @@ public final class Transaction {
         }
     }
 
-    /** What a key held when it began to be watched. Equal when that is the same; long values are known by their SHA-256. */
-    public record Seen(boolean isThere, long expiresAtMillis, List<Byte> digest) {
-
-        private static final Seen NOTHING = new Seen(false, 0, List.of());
-
-        /** Returns what is kept of a value. */
-        public static Seen of(Cell.@Nullable Live cell) {
-            if (cell == null) {
-                return NOTHING;
-            }
-            try {
-                byte[] digest = MessageDigest.getInstance("SHA-256").digest(cell.value());
-                List<Byte> bytes = new ArrayList<>(digest.length);
-                for (byte one : digest) {
-                    bytes.add(one);
-                }
-                return new Seen(true, cell.expiresAtMillis(), bytes);
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JVM has SHA-256", e);
-            }
-        }
-    }
-
-    private final Map<Key, Seen> watched = new LinkedHashMap<>();
+    private final Map<Key, KeySnapshot> watched = new LinkedHashMap<>();
     private List<ResolvedCommand> queued = new ArrayList<>();
     private @Nullable CacheSettings cacheOfWatched;
     private boolean isOpen;
@@ -181,7 +156,7 @@ public final class Transaction {
      *
      * @throws CommandRefusal when there are too many
      */
-    public void watch(CacheSettings cache, Key key, Seen seen) {
+    public void watch(CacheSettings cache, Key key, KeySnapshot seen) {
         cacheOfWatched = cache;
         if (watched.size() >= MOST_WATCHED) {
             throw new CommandRefusal("ERR " + MOST_WATCHED + " keys are watched already, which is the most");
@@ -205,7 +180,7 @@ public final class Transaction {
     }
 
     /** Returns what is watched. */
-    public Map<Key, Seen> watched() {
+    public Map<Key, KeySnapshot> watched() {
         return new LinkedHashMap<>(watched);
     }
 

@@ -154,8 +154,8 @@ public final class HeldKeyspace implements Keyspace {
         R answer = null;
         boolean isDone = false;
         while (!isDone) {
-            List<Cell.@Nullable Live> found = new ArrayList<>();
-            all.forEach(key -> found.add(held(key.bytes())));
+            List<Cell> found = new ArrayList<>();
+            all.forEach(key -> found.add(Cell.valueOrTombstone(held(key.bytes()), wallMillis)));
             StagedKeyspace staged =
                     new StagedKeyspace(List.copyOf(all), found, wallMillis, true, new KeyNotices(said -> {}));
             try {
@@ -167,9 +167,9 @@ public final class HeldKeyspace implements Keyspace {
                 continue;
             }
             Iterator<Key> each = all.iterator();
-            for (Cell.Live next : staged.states()) {
+            for (Cell state : staged.states()) {
                 byte[] key = each.next().bytes();
-                if (next == null) {
+                if (!(state instanceof Cell.Live next)) {
                     cells.remove(name(key));
                 } else if (!found.contains(next)) {
                     hold(key, next.value(), next.expiresAtMillis());

@@ -1,6 +1,8 @@
 package io.murmur.redis.command.connection;
 
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
@@ -16,7 +18,6 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPlaces;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.Transaction;
-import io.murmur.redis.session.Transaction.Seen;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -93,7 +94,10 @@ public final class TransactionCommands implements CommandGroup {
             return;
         }
         List<byte[]> keys = call.request().words(1);
-        keyspace.changeAll(call, keys, (current, now) -> new Step.Keep<>(Seen.of(current)), seen -> {
+        long beganMillis = keyspace.wallMillis();
+        ChangeFunction.OfCell<KeySnapshot> snapshot =
+                (current, now) -> new Step.Keep<>(KeySnapshot.of(current, beganMillis));
+        keyspace.changeAll(call, keys, snapshot, seen -> {
             for (int place = 0; place < keys.size(); place++) {
                 transaction.watch(call.cache(), new Key(call.cache().name(), keys.get(place)), seen.get(place));
             }
@@ -115,7 +119,7 @@ public final class TransactionCommands implements CommandGroup {
             return;
         }
         boolean isSpoiled = transaction.isSpoiled();
-        Map<Key, Seen> watched = transaction.watched();
+        Map<Key, KeySnapshot> watched = transaction.watched();
         List<ResolvedCommand> commands = transaction.end();
         if (isSpoiled) {
             call.refuse("EXECABORT Transaction discarded because of previous errors.");
@@ -208,11 +212,11 @@ public final class TransactionCommands implements CommandGroup {
         private final CommandCall call;
         private final List<ResolvedCommand> commands;
         private final List<Part> parts;
-        private final Map<Key, Seen> watched;
+        private final Map<Key, KeySnapshot> watched;
         private final Reply[] replies;
         private int next;
 
-        Execution(CommandCall call, List<ResolvedCommand> commands, List<Part> parts, Map<Key, Seen> watched) {
+        Execution(CommandCall call, List<ResolvedCommand> commands, List<Part> parts, Map<Key, KeySnapshot> watched) {
             this.call = call;
             this.commands = commands;
             this.parts = parts;
@@ -260,8 +264,8 @@ public final class TransactionCommands implements CommandGroup {
 
         /** Returns nothing when a watched key has changed. */
         private Optional<List<Reply>> replies(Part part, StagedKeyspace staged) {
-            boolean isAsSeen = watched.entrySet().stream()
-                    .allMatch(each -> Objects.equals(Seen.of(staged.found(each.getKey())), each.getValue()));
+            boolean isAsSeen =
+                    watched.entrySet().stream().allMatch(each -> each.getValue().matches(staged.found(each.getKey())));
             if (!isAsSeen) {
                 return Optional.empty();
             }

@@ -126,8 +126,11 @@ final class CollectionKeys<C extends HeldCollection> {
         return reading.of(found[0], staged.wallMillis());
     }
 
-    /** Writes a collection to a staged key, which keeps its expiry. */
+    /** Writes a collection back to its staged key if it has changed. The key keeps its expiry. */
     void put(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
+        if (!collection.isChanged()) {
+            return;
+        }
         staged.change(
                 call,
                 key,

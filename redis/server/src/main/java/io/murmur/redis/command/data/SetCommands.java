@@ -255,7 +255,10 @@ public final class SetCommands implements CommandGroup {
                         return Reply.ZERO;
                     }
                     if (!Arrays.equals(from, to)) {
-                        target.addUntil(member, Objects.requireNonNull(source.expiresAtMillis(member)));
+                        Long expiresAtMillis = Objects.requireNonNull(source.expiresAtMillis(member));
+                        if (!expiresAtMillis.equals(target.expiresAtMillis(member))) {
+                            target.addUntil(member, expiresAtMillis);
+                        }
                         source.remove(member);
                         sets.put(staged, call, from, source);
                         sets.put(staged, call, to, target);

@@ -1,0 +1,107 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Watches a key through one node while other clients use it through another. */
+@Timeout(180)
+class RespWatchTest {
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SET k 1     | INCR k; DECR k
+            SET k 1     | SET k 1
+            SET k 1     | SET k 1 XX
+            SET k 1     | INCRBY k 0
+            SET k 1     | DEL k; SET k 1
+            SET k 1     | EXPIRE k 900; PERSIST k
+            SET k 1     | RENAME k {k}2; RENAME {k}2 k
+            SET k 1     | FLUSHDB; SET k 1
+            SET k 1     | FLUSHALL
+            HSET k a 1  | HSET k a 1
+            RPUSH k a   | LSET k 0 a
+            RPUSH k a   | RPOPLPUSH k k
+            DEL k       | SET k 1; DEL k
+            DEL k       | SET k 1 PX 1
+            DEL k       | SET k 1; FLUSHDB
+            DEL k       | MULTI; SET k 1; DEL k; EXEC
+            DEL k       | MULTI; SET k 1; GET {k}2; DEL k; EXEC
+            """)
+    void abortsAfterChange(String before, String meanwhile) throws Exception {
+        check(before, meanwhile, "nil");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SET k a     | GET k; WATCH k; GETEX k; TOUCH k
+            SET k a     | SET k b NX; SETNX k b; MSETNX k b {k}2 b
+            SET k a     | INCR k; LPUSH k a; PERSIST k; EXPIRE k 9 XX
+            SET k a     | COPY k {k}2; RENAMENX {k}2 k; RENAME k k
+            SET k a     | MULTI; GET k; SET {k}2 b; EXEC
+            HSET k a 1  | HSETNX k a 2; HDEL k b
+            SADD k a    | SADD k a; SREM k b; SMOVE k {k}2 b
+            SADD k a    | SADD {k}2 a; SMOVE {k}2 k a
+            ZADD k 1 a  | ZADD k 1 a; ZADD k NX 2 a; ZREM k b; ZREMRANGEBYSCORE k 5 6
+            RPUSH k a   | LREM k 0 b; LINSERT k BEFORE b c; LPOP k 0
+            DEL k       | DEL k; SET k a XX; LPOP k; EXPIRE k 9; SINTERSTORE k {k}2
+            DEL k       | MULTI; DEL k; SET {k}2 b; EXEC
+            """)
+    void commitsAfterReadsAndFailedConditions(String before, String meanwhile) throws Exception {
+        check(before, meanwhile, "[OK]");
+    }
+
+    @Test
+    void detectsOnlySuccessfulWritesOfJavaClients() throws Exception {
+        try (MurmurClient client = CLUSTER.get().client();
+                RespClient watcher = connect("a")) {
+            BlockingCache<String, String> cache = TestCluster.strings(client);
+            cache.put("k", "mine");
+            watcher.say("WATCH k");
+            cache.compareAndSet("k", "other", "new");
+            assertThat(commit(watcher)).isEqualTo("[OK]");
+
+            watcher.say("WATCH k");
+            cache.put("k", "mine");
+            assertThat(commit(watcher)).isEqualTo("nil");
+        }
+    }
+
+    /** A transaction on one key and one on several keys take different paths. */
+    private static void check(String before, String meanwhile, String expected) throws Exception {
+        try (RespClient watcher = connect("a");
+                RespClient other = connect("b")) {
+            for (String watch : List.of("WATCH k", "WATCH k {k}3")) {
+                other.say("DEL k {k}2");
+                other.say(before);
+                assertThat(watcher.say(watch)).isEqualTo("OK");
+                for (String command : meanwhile.split("; ")) {
+                    other.say(command);
+                }
+                assertThat(commit(watcher)).as(watch).isEqualTo(expected);
+            }
+        }
+    }
+
+    private static String commit(RespClient watcher) throws IOException {
+        watcher.say("MULTI");
+        watcher.say("SET k mine");
+        return watcher.say("EXEC");
+    }
+
+    private static RespClient connect(String node) throws Exception {
+        return new RespClient(CLUSTER.get().node(node).respPort());
+    }
+}

@@ -1,0 +1,157 @@
+package io.murmur.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.GroupFunction;
+import io.murmur.cluster.atomic.KeySnapshot;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Transcript;
+import io.murmur.simulation.World;
+import io.murmur.simulation.WorldSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Verifies that a {@link KeySnapshot} stops matching exactly when its key has changed, while random nodes coordinate,
+ * miss writes and lose power.
+ */
+class WatchTest {
+
+    private static final List<Member> MEMBERS = Stream.of(1, 2, 3)
+            .map(n -> new Member(new NodeId(n, n), "n" + n, "host" + n, 7000, "region", "zone" + n, 1))
+            .toList();
+    private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "{watched}a");
+    private static final Key NEIGHBOUR = Key.of(ClusterScenario.CACHE.name(), "{watched}b");
+    private static final byte[] VALUE = {1};
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final String MISSED = "missed a change";
+    private static final String ABORTED = "aborted without a change";
+
+    @Test
+    void detectsAllChangesAndNothingElse() {
+        for (long seed = 1; seed <= 5; seed++) {
+            assertThat(new Run(seed, PlantedBug.NONE).errors())
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void mutantThatComparesValuesMissesChanges() {
+        assertThat(new Run(1, PlantedBug.WATCH_COMPARES_VALUES).errors()).contains(MISSED);
+    }
+
+    @Test
+    void mutantThatComparesVersionsAbortsAfterReads() {
+        assertThat(new Run(1, PlantedBug.REWRITE_COUNTS_AS_CHANGE).errors()).contains(ABORTED);
+    }
+
+    private static final class Run {
+
+        private final World world;
+        private final Random random;
+        private NodeId down = MEMBERS.getFirst().id();
+
+        Run(long seed, PlantedBug mutant) {
+            random = new Random(seed);
+            world = new World(
+                    seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.ROUNDS_ALONE), Transcript.NONE);
+            MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
+            world.publish(RingPlanner.first(16, 3, MEMBERS));
+            world.startAll();
+            world.run(TIMEOUT);
+            world.crash(down);
+            world.run(TIMEOUT);
+        }
+
+        List<String> errors() {
+            List<String> errors = new ArrayList<>();
+            for (int round = 0; round < 20; round++) {
+                boolean hasValue = random.nextBoolean();
+                write(hasValue);
+                KeySnapshot snapshot = KeySnapshot.of(read(), 0);
+                boolean isChanged = random.nextBoolean();
+                if (isChanged) {
+                    write(!hasValue || random.nextBoolean());
+                    write(hasValue);
+                }
+                read();
+                if (round % 4 == 0) {
+                    crashAnotherNode();
+                }
+                if (snapshot.matches(read()) == isChanged) {
+                    errors.add(isChanged ? MISSED : ABORTED);
+                }
+            }
+            assertThat(world.violations()).isEmpty();
+            return errors;
+        }
+
+        private void crashAnotherNode() {
+            NodeId next = liveNode();
+            world.crash(next);
+            world.start(down);
+            down = next;
+            world.run(TIMEOUT);
+        }
+
+        private NodeId liveNode() {
+            return world.nodes().stream().filter(world::isUp).toList().get(random.nextInt(2));
+        }
+
+        private Cell read() {
+            return apply(new Step.Keep<>(true), cell -> cell);
+        }
+
+        private void write(boolean hasValue) {
+            if (hasValue) {
+                apply(new Step.Put<>(VALUE, Cell.NEVER, true), cell -> new Cell.Live(Version.ZERO, Cell.NEVER, VALUE));
+            } else {
+                apply(new Step.Remove<>(true), cell -> new Cell.Tombstone(Version.ZERO));
+            }
+        }
+
+        /** Runs either a single-key operation or the equivalent transaction, and returns the cell that it found. */
+        private Cell apply(Step<Boolean> alone, UnaryOperator<Cell> inTransaction) {
+            List<Cell> found = new ArrayList<>();
+            ChangeFunction.OfCell<Boolean> single = (cell, now) -> {
+                found.add(cell);
+                return alone;
+            };
+            GroupFunction<Boolean> group = (cells, now) -> {
+                found.add(cells.get(0));
+                return new GroupFunction.Changed<>(List.of(inTransaction.apply(cells.get(0)), cells.get(1)), true);
+            };
+            List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+            world.look(liveNode(), process -> {
+                MurmurProcess node = (MurmurProcess) process;
+                long now = node.monotonicNanos();
+                long deadline = now + TIMEOUT.toNanos();
+                if (random.nextBoolean()) {
+                    node.engine().change(KEY, now, deadline, single, Runnable::run, outcomes::add);
+                } else {
+                    node.engine()
+                            .shardOf(KEY)
+                            .changeAll(List.of(KEY, NEIGHBOUR), now, deadline, group, Runnable::run, outcomes::add);
+                }
+            });
+            world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT);
+            assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+            return found.getLast();
+        }
+    }
+}
