@@ -24,6 +24,7 @@ import io.murmur.node.http.dashboard.DashboardPages;
 import io.murmur.node.http.pages.NodePages;
 import io.murmur.node.http.pages.NodeView;
 import io.murmur.node.memory.HeapShares;
+import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
@@ -168,6 +169,7 @@ public final class Node implements NodeView, AutoCloseable {
                     HeapShares.ofThisJvm(configuration.shards()).requestBytes(),
                     LONGEST_WAIT_FOR_ROOM,
                     () -> engine().store().isBehind());
+            DescriptorShares descriptors = descriptorShares();
             this.server = new Server(
                     configuration,
                     self,
@@ -177,7 +179,8 @@ public final class Node implements NodeView, AutoCloseable {
                     control::judge,
                     security,
                     requestBytes,
-                    clientBuffers());
+                    clientBuffers(),
+                    descriptors);
             long start = clock.monotonicNanos();
             this.engine = Engine.open(
                     EngineConfiguration.of(configuration, caches, self, lives.generation()),
@@ -197,7 +200,7 @@ public final class Node implements NodeView, AutoCloseable {
             this.http = new HttpServer(
                     routes(),
                     new HttpAccess(token.secret().value(), token.where(), security),
-                    HttpServer.Bounds.DEFAULT);
+                    HttpServer.Bounds.DEFAULT.withConnections(descriptors.httpConnections()));
             http.listen(
                     httpLoop(),
                     bootstrap ->
@@ -207,9 +210,16 @@ public final class Node implements NodeView, AutoCloseable {
             this.resp = respSettings == null
                     ? null
                     : new RespPort(
-                            respSettings, redisBackend(), security, requestBytes, server.buffers(), server::channels);
+                            respSettings,
+                            redisBackend(),
+                            security,
+                            requestBytes,
+                            server.buffers(),
+                            descriptors::respConnections,
+                            server::channels);
             if (resp != null && respSettings != null) {
                 listenForRedisClients(resp, respSettings.port());
+                warnIfReduced(respSettings, descriptors);
             }
             if (security != null) {
                 security.start(() -> {
@@ -230,6 +240,30 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
+    }
+
+    private DescriptorShares descriptorShares() {
+        RespSettings redis = configuration.resp();
+        return DescriptorShares.ofThisProcess(
+                configuration.shards(),
+                HttpServer.Bounds.DEFAULT.connections(),
+                redis == null ? 0 : redis.maxConnections(),
+                () -> {
+                    Ring ring = ringIfFormed();
+                    return ring == null
+                            ? configuration.otherSeeds().size() + 1
+                            : ring.participants().size();
+                });
+    }
+
+    private static void warnIfReduced(RespSettings redis, DescriptorShares descriptors) {
+        if (descriptors.respConnections() < redis.maxConnections()) {
+            LOG.warn(
+                    "resp.max-connections is reduced from {} to {}, because the process may open only {} files; raise 'ulimit -n'",
+                    redis.maxConnections(),
+                    descriptors.respConnections(),
+                    descriptors.limit());
+        }
     }
 
     private ClientBuffers clientBuffers() {

@@ -9,6 +9,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.Server;
 import io.murmur.protocol.ClientReply;
@@ -108,7 +109,8 @@ class NodeNetworkContractTest extends NetworkContract {
                     (node, claim, then) -> then.accept(null),
                     null,
                     new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
-                    new ClientBuffers(1 << 20, System::nanoTime, line -> {}));
+                    new ClientBuffers(1 << 20, System::nanoTime, line -> {}),
+                    DescriptorShares.ofThisProcess(1, 0, 0, () -> 2));
             Handshake.Hello hello =
                     new Handshake.Hello(MessageCodec.PROTOCOL, configuration.cluster(), id, configuration.name());
             Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());

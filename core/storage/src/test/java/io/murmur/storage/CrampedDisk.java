@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import org.jspecify.annotations.Nullable;
 
 /** A disk that runs full at a chosen place while it says that there is room, as quotas and races do. */
@@ -13,6 +14,7 @@ final class CrampedDisk extends ForwardingDisk {
     private @Nullable String keptFolder;
     private @Nullable String failing;
     private @Nullable String dying;
+    private boolean isOutOfDescriptors;
 
     CrampedDisk(Disk disk) {
         super(disk);
@@ -31,6 +33,11 @@ final class CrampedDisk extends ForwardingDisk {
     /** The next append in this folder writes the half of what it was given. */
     void failNextAppend(String folder) {
         failing = folder;
+    }
+
+    /** Sets whether opening a folder to sync it fails. */
+    void setOutOfDescriptors(boolean isOut) {
+        isOutOfDescriptors = isOut;
     }
 
     /** The process dies in the next sync of this folder. */
@@ -73,6 +80,9 @@ final class CrampedDisk extends ForwardingDisk {
         if (folder.equals(dying)) {
             dying = null;
             throw new Died();
+        }
+        if (isOutOfDescriptors) {
+            throw new FileSystemException(folder, null, "Too many open files");
         }
         super.syncFolder(folder);
     }

@@ -70,6 +70,18 @@ class FaultTest {
         assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(10, 20)));
     }
 
+    @Test
+    void commitLogRejectsWritesWithoutFileDescriptorsAndRecovers() throws IOException {
+        bench.cramped.setOutOfDescriptors(true);
+        assertThat(bench.write(key(1), live(10, 20)).toString()).contains("Too many open files");
+        assertThat(bench.fatal).isEmpty();
+
+        bench.cramped.setOutOfDescriptors(false);
+        bench.write(key(1), live(11, 20));
+        bench.powerCut();
+        assertThat(bench.read(key(1))).isEqualTo(new ReadOutcome.Found(live(11, 20)));
+    }
+
     // ---- full disk
 
     @Test

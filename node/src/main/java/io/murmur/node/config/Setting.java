@@ -29,7 +29,8 @@ public enum Setting {
     RESP_ENABLED("resp.enabled", "true", "whether there is a port for Redis clients"),
     RESP_PORT("resp.port", "6379", "the port for Redis clients, on 'host'; 0 picks a free one"),
     RESP_CACHE("resp.cache", "default", "the cache of Redis clients that have not chosen another"),
-    RESP_MAX_CONNECTIONS("resp.max-connections", "10000", "connections of Redis clients at once; one more is refused"),
+    RESP_MAX_CONNECTIONS(
+            "resp.max-connections", "10000", "maximum connections of Redis clients; reduced if 'ulimit -n' is too low"),
     RESP_CACHE_BY_PREFIX(
             "resp.cache-by-prefix",
             "false",

@@ -3,6 +3,7 @@ package io.murmur.node.http;
 import io.murmur.model.Limits;
 import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;
+import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -52,6 +53,11 @@ public final class HttpServer {
 
         public static final Bounds DEFAULT =
                 new Bounds(256, 64, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(30), 1 << 20);
+
+        /** Returns these bounds with another connection limit, of which streams may take a quarter. */
+        public Bounds withConnections(int max) {
+            return new Bounds(max, max / 4, request, idle, answer, unreadBytes);
+        }
     }
 
     /** Binds a port. */
@@ -88,6 +94,7 @@ public final class HttpServer {
                 .group(loop)
                 .channel(Transport.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .handler(new AcceptLimit(bounds::connections))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -15,6 +15,7 @@ import io.murmur.protocol.wire.WireWriter;
 import io.murmur.security.Listening;
 import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;
+import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.BudgetShare;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -68,6 +70,9 @@ public final class Server implements PeerLinks.WayBack {
     private final @Nullable Security security;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
+    private final DescriptorShares descriptors;
+    private final AcceptLimit acceptLimit;
+    private final AtomicInteger clients = new AtomicInteger();
     private final RefusalLog refusals;
     private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, Deque<ServerConnection>> ofPeers = new ConcurrentHashMap<>();
@@ -102,7 +107,8 @@ public final class Server implements PeerLinks.WayBack {
             Judge judge,
             @Nullable Security security,
             ByteBudget requestBytes,
-            ClientBuffers buffers) {
+            ClientBuffers buffers,
+            DescriptorShares descriptors) {
         this.configuration = configuration;
         this.self = self;
         this.clock = clock;
@@ -112,6 +118,8 @@ public final class Server implements PeerLinks.WayBack {
         this.security = security;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
+        this.descriptors = descriptors;
+        this.acceptLimit = new AcceptLimit(() -> descriptors.nativeConnections() + descriptors.peerConnections());
         this.refusals = new RefusalLog(LOG, clock::monotonicNanos);
     }
 
@@ -126,7 +134,7 @@ public final class Server implements PeerLinks.WayBack {
                 channel -> channel.pipeline()
                         .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_GREETING_BYTES))
                         .addLast(new ServerConnection(this, receiver)));
-        listening = bind(bootstrap, configuration.host(), configuration.port(), "port");
+        listening = bind(bootstrap.handler(acceptLimit), configuration.host(), configuration.port(), "port");
     }
 
     /** Binds, or says in one line why not. */
@@ -166,6 +174,23 @@ public final class Server implements PeerLinks.WayBack {
     /** Returns the memory limit for slow clients, which the Redis port shares. */
     public ClientBuffers buffers() {
         return buffers;
+    }
+
+    /** Counts a client until its channel closes. Returns the rejection if there are too many clients, or else null. */
+    Handshake.@Nullable Rejected admitClient(Channel channel) {
+        int max = descriptors.nativeConnections();
+        if (clients.incrementAndGet() > max) {
+            clients.decrementAndGet();
+            return new Handshake.Rejected("max number of clients reached: " + configuration.name()
+                    + " has file descriptors for " + max + "; close unused clients, or raise its 'ulimit -n'");
+        }
+        channel.closeFuture().addListener(closed -> clients.decrementAndGet());
+        return null;
+    }
+
+    /** Returns whether new connections must wait until others close. */
+    boolean isFull() {
+        return acceptLimit.isFull();
     }
 
     void opened(ServerConnection connection) {

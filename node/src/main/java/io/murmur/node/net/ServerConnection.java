@@ -83,17 +83,18 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         channel = ctx.channel();
         sinceNanos = System.nanoTime();
         outbox = server.outbox(ctx.channel());
-        greetingTimeout = ctx.executor()
-                .schedule(
-                        () -> {
-                            server.refused(
-                                    Addresses.host(ctx.channel()),
-                                    "it did not greet within " + GREETING_SECONDS + " s");
-                            ctx.close();
-                        },
-                        GREETING_SECONDS,
-                        TimeUnit.SECONDS);
+        greetingTimeout =
+                ctx.executor().scheduleWithFixedDelay(() -> checkHandshakeTimeout(ctx), 1, 1, TimeUnit.SECONDS);
         server.opened(this);
+    }
+
+    /** Closes a connection without a handshake. It gets less time when the port is full, because a node may be waiting. */
+    private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
+        long seconds = server.isFull() ? 1 : GREETING_SECONDS;
+        if (System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
+            server.refused(Addresses.host(ctx.channel()), "it did not greet within " + seconds + " s");
+            ctx.close();
+        }
     }
 
     /** Tells a client that has been let in to send no more, and to hang up when it has its answers. On any thread. */
@@ -268,6 +269,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         Handshake.Rejected objection = server.objection(hello);
         NodeId node = hello.node();
         IdentityClaim claim = hello.claim();
+        if (objection == null && node == null) {
+            objection = server.admitClient(ctx.channel());
+        }
         if (objection != null) {
             refuse(ctx, hello, objection);
         } else if (node == null || claim == null) {

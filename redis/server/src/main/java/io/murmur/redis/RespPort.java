@@ -66,6 +66,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,7 @@ public final class RespPort implements RespServer.Host {
      * @param security null if security is off
      * @param requestBytes the memory budget for long requests, shared with the node's other ports
      * @param buffers the memory limit for slow clients, also shared
+     * @param maxConnections returns the configured connection limit, reduced to the available file descriptors
      * @param otherSockets the open connections to the node's cluster port, which {@link SocketKeeper} holds as well
      */
     public RespPort(
@@ -109,6 +111,7 @@ public final class RespPort implements RespServer.Host {
             @Nullable Security security,
             ByteBudget requestBytes,
             ClientBuffers buffers,
+            IntSupplier maxConnections,
             Supplier<Collection<Channel>> otherSockets) {
         this.settings = settings;
         this.backend = backend;
@@ -122,7 +125,7 @@ public final class RespPort implements RespServer.Host {
         this.statistics = new Statistics(commands);
         statistics.watch().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
-                this, commands, statistics, security, settings.maxConnections(), requestBytes, buffers, new Pauses());
+                this, commands, statistics, security, maxConnections, requestBytes, buffers, new Pauses());
         backend.changes().listen(server.tracking());
         this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::wallMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.isOfUse()

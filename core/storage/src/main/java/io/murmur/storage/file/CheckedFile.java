@@ -85,7 +85,9 @@ public final class CheckedFile {
             disk.rename(temporary(), name);
             disk.syncFolder(folder());
         } catch (IOException e) {
-            fatal.stop(what + " could not be replaced; check the disk, then start the node again", e);
+            fatal.stop(
+                    what + " could not be replaced (" + e.getMessage() + "); fix the cause, then start the node again",
+                    e);
             throw e;
         }
     }

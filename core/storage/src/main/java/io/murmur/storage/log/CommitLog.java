@@ -8,6 +8,7 @@ import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -267,6 +268,10 @@ public final class CommitLog {
         try {
             fresh.sync();
             disk.syncFolder(FOLDER);
+        } catch (FileSystemException e) {
+            // The folder could not be opened, for example for lack of file descriptors. No fsync has failed.
+            close(fresh);
+            throw e;
         } catch (IOException e) {
             stop(e);
             throw e;

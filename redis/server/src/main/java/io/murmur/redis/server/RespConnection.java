@@ -134,8 +134,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             case WELCOME -> identity.await();
             case ONE_TOO_MANY -> {
                 refuse("ERR max number of clients reached");
-                // It is no client, however long it takes to read that.
                 server.closed(this);
+                // Frees the descriptor without waiting for the client to close its side.
+                context.close();
             }
             // Without a word, as when the port is closed: clients take that for what it is and try another node.
             case STOPPING -> {

@@ -18,6 +18,7 @@ import io.murmur.redis.session.Transaction;
 import io.murmur.security.Listening;
 import io.murmur.security.RefusalLog;
 import io.murmur.security.Security;
+import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.LongWrite;
@@ -42,6 +43,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,7 +121,7 @@ public final class RespServer implements Clients {
     private final Commands commands;
     private final Statistics statistics;
     private final @Nullable Security security;
-    private final int maxConnections;
+    private final IntSupplier maxConnections;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
     private final Transaction.Room queueRoom;
@@ -144,7 +146,7 @@ public final class RespServer implements Clients {
             Commands commands,
             Statistics statistics,
             @Nullable Security security,
-            int maxConnections,
+            IntSupplier maxConnections,
             ByteBudget requestBytes,
             ClientBuffers buffers,
             Pauses pauses) {
@@ -172,6 +174,7 @@ public final class RespServer implements Clients {
                             channel.pipeline().addLast(connection(channel));
                             opened.accept(channel);
                         })
+                .handler(new AcceptLimit(maxConnections))
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, () -> RespServer::sizeOf)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true));
         listening = port;
@@ -278,7 +281,7 @@ public final class RespServer implements Clients {
 
     Reception opened(RespConnection connection) {
         connections.put(connection.session().id(), connection);
-        boolean isOneTooMany = count.incrementAndGet() > maxConnections;
+        boolean isOneTooMany = count.incrementAndGet() > maxCount();
         if (isOneTooMany || isDraining) {
             statistics.refused();
             return isDraining ? Reception.STOPPING : Reception.ONE_TOO_MANY;
@@ -310,7 +313,7 @@ public final class RespServer implements Clients {
 
     @Override
     public int maxCount() {
-        return maxConnections;
+        return maxConnections.getAsInt();
     }
 
     @Override

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,9 @@ final class SocketKeeperProcess {
      */
     private static final int LOOKS_OF_CLIENTS = 15;
 
+    /** Limits the connections accepted for a stalled node to fewer descriptors than the node reserves for storage. */
+    private static final int MAX_NEWCOMERS = 48;
+
     private static final Long LISTENING = 0L;
 
     /** Of a client's address, as Netty's native code writes it. */
@@ -66,6 +70,7 @@ final class SocketKeeperProcess {
     /** Looks since the node's last line. They are counted, and not timed, since this process may have stood still itself. */
     private int silentLooks;
 
+    private final AtomicInteger newcomers = new AtomicInteger();
     private long nextNumber;
     private @Nullable Channel node;
 
@@ -97,7 +102,7 @@ final class SocketKeeperProcess {
         for (String line = closed.readLine(); line != null; line = closed.readLine()) {
             heard(line);
         }
-        sendNewcomersAway();
+        sendNewcomersAway(Integer.MAX_VALUE);
         letGo(LISTENING);
         Channel ended = node();
         if (ended != null) {
@@ -166,10 +171,10 @@ final class SocketKeeperProcess {
             return;
         }
         // Those that come back are sent on as well.
-        sendNewcomersAway();
+        sendNewcomersAway(MAX_NEWCOMERS);
     }
 
-    private synchronized void sendNewcomersAway() {
+    private synchronized void sendNewcomersAway(int maxOpen) {
         FileDescriptor listening = held.get(LISTENING);
         if (listening == null) {
             return;
@@ -177,8 +182,15 @@ final class SocketKeeperProcess {
         try {
             Socket port = new Socket(listening.intValue());
             byte[] address = new byte[ADDRESS_BYTES];
-            for (int client = port.accept(address); client >= 0; client = port.accept(address)) {
-                sayFarewell(client);
+            while (newcomers.get() < maxOpen) {
+                int socket = port.accept(address);
+                if (socket < 0) {
+                    return;
+                }
+                newcomers.incrementAndGet();
+                Channel client = sayFarewell(socket);
+                client.closeFuture().addListener(closed -> newcomers.decrementAndGet());
+                loop.schedule(() -> client.close(), 1, TimeUnit.SECONDS);
             }
         } catch (IOException | RuntimeException e) {
             System.err.println("a client was not sent on: " + e);

@@ -174,7 +174,7 @@ class RespConnectionTest {
             }
         };
         return new RespServer(
-                host, commands, new Statistics(commands), security, maxConnections, room, buffers, ofServer);
+                host, commands, new Statistics(commands), security, () -> maxConnections, room, buffers, ofServer);
     }
 
     private static Security openSecurity(Path folder) throws Exception {
