@@ -1,6 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -21,31 +20,21 @@ final class ClientRequests implements Receiver {
 
     private final Receiver engine;
     private final CacheAdmin caches;
-    private final Consumer<Publication> channels;
     private final BiConsumer<ClientRequest, ClientReply> answered;
 
     /**
-     * @param channels told what clients of other nodes publish
      * @param answered told each request and its reply, before the client is
      */
-    ClientRequests(
-            Receiver engine,
-            CacheAdmin caches,
-            Consumer<Publication> channels,
-            BiConsumer<ClientRequest, ClientReply> answered) {
+    ClientRequests(Receiver engine, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> answered) {
+
         this.engine = engine;
         this.caches = caches;
-        this.channels = channels;
         this.answered = answered;
     }
 
     @Override
     public void receive(NodeId from, Message message) {
-        if (message instanceof Publication said) {
-            channels.accept(said);
-        } else {
-            engine.receive(from, message);
-        }
+        engine.receive(from, message);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.murmur.node;
 
 import io.murmur.cluster.Fatal;
-import io.murmur.cluster.message.Publication;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
@@ -32,6 +31,7 @@ import io.murmur.node.redis.ChangeAdapter;
 import io.murmur.node.redis.ClusterAdapter;
 import io.murmur.node.redis.DataAdapter;
 import io.murmur.node.redis.FactsAdapter;
+import io.murmur.node.redis.PubSubAdapter;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -121,6 +121,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final Server server;
     private final HttpServer http;
     private final @Nullable RespPort resp;
+    private final PubSubAdapter pubSub;
     private final Readiness readiness;
     private final ShardLinks shardLinks = new ShardLinks();
     private final List<EventLoop> shardLoops = new ArrayList<>();
@@ -205,7 +206,13 @@ public final class Node implements NodeView, AutoCloseable {
                     httpLoop(),
                     bootstrap ->
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
-            server.listen(acceptor, loops, new ClientRequests(engine, cacheAdmin, this::hear, this::answered));
+            this.pubSub = new PubSubAdapter(
+                    self,
+                    engine,
+                    shardLinks,
+                    HeapShares.ofThisJvm(configuration.shards()).pubSubBytes());
+            pubSub.start(shardLoops.getFirst());
+            server.listen(acceptor, loops, new ClientRequests(engine, cacheAdmin, this::answered));
             RespSettings respSettings = configuration.resp();
             this.resp = respSettings == null
                     ? null
@@ -278,6 +285,7 @@ public final class Node implements NodeView, AutoCloseable {
                 new DataAdapter(engine, clock, this::shardOfSlot),
                 new ChangeAdapter(engine),
                 new ClusterAdapter(self, engine, control, shardLinks, cacheAdmin, this::isStopping),
+                pubSub,
                 new FactsAdapter(
                         FactsAdapter.profile(self, configuration),
                         clock,
@@ -384,12 +392,6 @@ public final class Node implements NodeView, AutoCloseable {
     private void answered(ClientRequest request, ClientReply reply) {
         if (resp != null) {
             resp.answered(request, reply);
-        }
-    }
-
-    private void hear(Publication said) {
-        if (resp != null) {
-            resp.received(said);
         }
     }
 
@@ -557,6 +559,7 @@ public final class Node implements NodeView, AutoCloseable {
         if (resp != null) {
             resp.closeConnections();
         }
+        pubSub.stop();
         stopHints();
         shardLinks.close();
         control.close();

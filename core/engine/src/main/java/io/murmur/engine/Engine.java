@@ -15,7 +15,7 @@ import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
@@ -80,6 +80,7 @@ public final class Engine implements Receiver {
     private final ChangeTracker changes;
     private final ChangeJournals journals;
     private volatile @Nullable Ring ring;
+    private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
 
     private Engine(
             EngineSettings settings,
@@ -383,6 +384,11 @@ public final class Engine implements Receiver {
 
     // ---- what comes in
 
+    /** Sets the listener for pub/sub messages of other nodes. It is called on the thread that calls {@link #receive}. */
+    public void onPubSub(BiConsumer<NodeId, PubSubMessage> listener) {
+        pubSubListener = listener;
+    }
+
     @Override
     public void receive(NodeId from, Message message) {
         switch (message) {
@@ -425,7 +431,7 @@ public final class Engine implements Receiver {
             case GossipMessage rumour -> control.run(() -> membership().receive(from, rumour));
             case RingMessage about -> control.run(() -> membership().receive(from, about));
             case ClientRequest ignored -> LOG.error("a client's request from a node: {}", message);
-            case Publication ignored -> LOG.error("a publication, which is for clients: {}", message);
+            case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
             case ClientReply ignored -> LOG.error("a client's reply from a node: {}", message);
             case Handshake ignored -> LOG.error("a greeting behind the first: {}", message);
             default -> throw new IllegalStateException("unexpected: " + message);

@@ -45,6 +45,11 @@ public record HeapShares(long heapBytes, int shards) {
         return heapBytes / 24;
     }
 
+    /** Returns the limit for pub/sub messages that wait for other nodes. It exceeds {@link #requestBytes}, which limits the long messages of waiting publishers. */
+    public long pubSubBytes() {
+        return heapBytes / 12;
+    }
+
     /** Returns the limit for the buffers of all slow clients together. Most of them are in direct memory, whose default limit is the heap size. */
     public long clientBufferBytes() {
         return heapBytes / 4;

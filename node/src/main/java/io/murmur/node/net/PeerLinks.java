@@ -3,10 +3,8 @@ package io.murmur.node.net;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.Publication;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -311,8 +309,7 @@ public final class PeerLinks implements Network, Liveness {
         void received(Message message) {
             NodeId from = peer;
             boolean isClients = message instanceof ClientRequest || message instanceof ClientReply;
-            boolean isNotice = message instanceof Publication || message instanceof TrackingMessage;
-            if (from == null || isClients || isNotice || !mayGoBack(message)) {
+            if (from == null || isClients || !mayGoBack(message)) {
                 LOG.debug("{} sent on a link that is for replies: {}", address, message);
             } else {
                 listener.received(from, message);

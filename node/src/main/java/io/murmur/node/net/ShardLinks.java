@@ -28,9 +28,9 @@ public final class ShardLinks {
         }
     }
 
-    /** Sends a message to nodes by way of the first shard. From any thread. */
-    public void send(List<NodeId> nodes, Message message) {
-        loops.get(0).execute(() -> nodes.forEach(node -> links.get(0).send(node, message)));
+    /** Sends a message over the first shard's link, in the order of the calls. Thread-safe. */
+    public void send(NodeId node, Message message) {
+        loops.get(0).execute(() -> links.get(0).send(node, message));
     }
 
     /** Returns whether a connection of the first shard to another node stands, be it on its way out. On that shard's thread. */

@@ -1,7 +1,6 @@
 package io.murmur.node.redis;
 
 import io.murmur.cluster.message.EndpointStatus;
-import io.murmur.cluster.message.Publication;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.gossip.EndpointView;
@@ -50,18 +49,6 @@ public final class ClusterAdapter implements ClusterBackend {
     @Override
     public @Nullable String notReadyBecause() {
         return control.awaitedByClients();
-    }
-
-    @Override
-    public void broadcast(Publication message) {
-        Ring ring = engine.ring();
-        if (ring != null) {
-            List<NodeId> others = ring.participants().stream()
-                    .map(Member::id)
-                    .filter(member -> !member.equals(self))
-                    .toList();
-            links.send(others, message);
-        }
     }
 
     @Override

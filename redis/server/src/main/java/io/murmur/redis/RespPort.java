@@ -2,7 +2,6 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.message.Publication;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
@@ -74,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  * The Redis server of one node: assembles the commands and the network server on top of a {@link Backend}.
  *
  * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it. In between
- * it reports the events that Redis clients can subscribe to: {@link #received}, {@link #answered} and {@link #expired}.
+ * it reports the events that Redis clients can subscribe to: {@link #answered} and {@link #expired}.
  * Thread-safe.
  */
 public final class RespPort implements RespServer.Host {
@@ -116,7 +115,8 @@ public final class RespPort implements RespServer.Host {
         this.settings = settings;
         this.backend = backend;
         this.node = backend.node();
-        this.channels = new Channels(backend.cluster()::broadcast);
+        this.channels = new Channels(backend.pubSub()::broadcast);
+        backend.pubSub().listen(channels);
         this.notices = new KeyNotices(channels::publish);
         this.keyspace = new ClusterKeyspace(backend.data(), node, notices);
         Keyspace keys = new CallKeyspace(keyspace);
@@ -149,7 +149,7 @@ public final class RespPort implements RespServer.Host {
                 new AclCommands(this::commands, this::statistics, this, security),
                 new ClusterCommands(backend.cluster()::topology, backend.data()::visitLocalKeys, security != null),
                 new SentinelCommands(this::toldTopology, node.clock()::wallMillis),
-                new SubscribeCommands(this::channels),
+                new SubscribeCommands(this::channels, backend.pubSub()::capacity),
                 new MurmurCommands(node.caches()),
                 new WaitCommand(this::holders),
                 new TransactionCommands(keys),
@@ -161,11 +161,6 @@ public final class RespPort implements RespServer.Host {
 
     private long accessCount(byte[] key) {
         return statistics.watch().hotKeys().calls(key);
-    }
-
-    /** Delivers a message that was published on another node to this node's subscribers. */
-    public void received(Publication message) {
-        channels.tell(message);
     }
 
     /** Publishes the keyspace notification for a key that has expired. */

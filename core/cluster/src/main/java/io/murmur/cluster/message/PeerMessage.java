@@ -15,4 +15,4 @@ public sealed interface PeerMessage extends Message
                 RingMessage,
                 GossipMessage,
                 TrackingMessage,
-                Publication {}
+                PubSubMessage {}

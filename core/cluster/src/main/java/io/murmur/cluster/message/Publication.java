@@ -1,28 +1,41 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.Limits;
 import java.util.Arrays;
 
 /**
- * Message that a client has published on a channel, from the node that it has told to all others. Nobody answers; when it is lost, so it is to whoever listens there.
+ * A pub/sub message or keyspace notification. It travels between nodes in a {@link PubSubMessage.Data}.
  *
- * @param id 0
  * @param cache that its listeners are in, when it is about a key; empty when it is for all
  * @param isSharded whether it was published by SPUBLISH, which has channels of its own
  * @param channel not to be changed
  * @param content not to be changed
  */
-public record Publication(long id, String cache, boolean isSharded, byte[] channel, byte[] content)
-        implements PeerMessage {
+public record Publication(String cache, boolean isSharded, byte[] channel, byte[] content) {
+
+    /** The longest channel name. The channel of a keyspace notification contains a key and may contain a field name. */
+    public static final int MAX_CHANNEL_BYTES = 1 << 20;
+
+    private static final int OVERHEAD_BYTES = 128;
 
     /** For all. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {
-        this(0, "", isSharded, channel, content);
+        this("", isSharded, channel, content);
+    }
+
+    /** Returns whether the channel or the content is too long to be sent to other nodes. */
+    public boolean isTooLong() {
+        return channel.length > MAX_CHANNEL_BYTES || content.length > Limits.VALUE_CEILING_BYTES;
+    }
+
+    /** Returns the approximate size in memory, in bytes. It defines the offsets of a stream, so all nodes must compute the same. */
+    public long size() {
+        return (long) OVERHEAD_BYTES + channel.length + content.length;
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof Publication that
-                && id == that.id
                 && cache.equals(that.cache)
                 && isSharded == that.isSharded
                 && Arrays.equals(channel, that.channel)

@@ -8,7 +8,7 @@
  *   <li>{@link SyncRequest}, {@link SyncReply}: anti-entropy repair and streaming.
  *   <li>{@link RingMessage}, {@link Ballot}: agreement on the next ring.
  *   <li>{@link GossipMessage} with {@link EndpointDigest} and {@link EndpointState}: gossip.
- *   <li>{@link TrackingMessage}: change notifications. {@link Publication}: publish/subscribe.
+ *   <li>{@link TrackingMessage}: change notifications. {@link PubSubMessage}: publish/subscribe.
  *   <li>{@link PeerCalls}: assigns request ids and delivers each reply to its caller.
  * </ul>
  */

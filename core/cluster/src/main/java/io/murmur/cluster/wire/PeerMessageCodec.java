@@ -5,7 +5,7 @@ import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.Publication;
+import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
@@ -50,8 +50,8 @@ public final class PeerMessageCodec extends MessageCodec {
             SyncCodec.write(out, m);
         } else if (message instanceof GossipMessage m) {
             GossipCodec.write(out, m);
-        } else if (message instanceof Publication m) {
-            PublicationCodec.write(out, m);
+        } else if (message instanceof PubSubMessage m) {
+            PubSubCodec.write(out, m);
         } else if (message instanceof TrackingMessage m) {
             TrackingCodec.write(out, m);
         } else {
@@ -70,8 +70,8 @@ public final class PeerMessageCodec extends MessageCodec {
         if (BatchCodec.isType(type)) {
             return BatchCodec.read(type, in, header);
         }
-        if (type == PublicationCodec.TYPE) {
-            return PublicationCodec.read(in);
+        if (PubSubCodec.isType(type)) {
+            return PubSubCodec.read(type, in);
         }
         if (TrackingCodec.isType(type)) {
             return TrackingCodec.read(type, in);

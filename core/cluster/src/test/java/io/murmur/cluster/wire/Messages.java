@@ -12,6 +12,7 @@ import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.Publication;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
@@ -73,11 +74,18 @@ final class Messages {
     static Map<Class<? extends Message>, Arbitrary<? extends Message>> byKind() {
         Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
+        Arbitrary<Publication> publications = Combinators.combine(
+                        keys().map(Key::cache), booleans(), bytes(100), bytes(1000))
+                .as(Publication::new);
         kinds.put(
-                Publication.class,
-                Combinators.combine(
-                                longs(), keys().map(Key::cache), Arbitraries.of(true, false), bytes(100), bytes(1000))
-                        .as(Publication::new));
+                PubSubMessage.Data.class,
+                Combinators.combine(longs(), millis(), millis(), publications).as(PubSubMessage.Data::new));
+        kinds.put(
+                PubSubMessage.Heartbeat.class,
+                Combinators.combine(longs(), millis(), millis(), booleans()).as(PubSubMessage.Heartbeat::new));
+        kinds.put(
+                PubSubMessage.Ack.class,
+                Combinators.combine(longs(), millis(), booleans()).as(PubSubMessage.Ack::new));
         kinds.put(
                 TrackingMessage.Track.class,
                 Combinators.combine(longs(), keys().map(Key::cache).list().ofMaxSize(3), booleans(), millis())

@@ -1,4 +1,5 @@
 package io.murmur.redis.backend;
 
 /** Everything that the Redis server needs from the node that hosts it. */
-public record Backend(DataBackend data, ChangeBackend changes, ClusterBackend cluster, NodeFacts node) {}
+public record Backend(
+        DataBackend data, ChangeBackend changes, ClusterBackend cluster, PubSubBackend pubSub, NodeFacts node) {}

@@ -1,6 +1,5 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.message.Publication;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +14,6 @@ public interface ClusterBackend {
     /** Returns why this node cannot serve keys yet, or null if it can. Called for every command that uses keys. */
     @Nullable
     String notReadyBecause();
-
-    /** Sends a pub/sub message to all other nodes, at most once. */
-    void broadcast(Publication message);
 
     /**
      * Changes the settings of a cache on all nodes.

@@ -3,23 +3,33 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
+import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Channels that clients of this node listen to. What is published on any node is brought to all of them, once, unless a connection breaks on the way. Names are bytes, each a
- * character of a string. From any thread.
+ * Records the subscriptions of this node's clients, and delivers messages to them. A subscriber that may have missed a
+ * message is disconnected. Channel names are byte strings, held as ISO-8859-1. Thread-safe.
  */
-public final class Channels {
+public final class Channels implements PubSubBackend.Listener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
+
+    /** The channels of Sentinel and of CLIENT TRACKING, whose messages this node produces itself. */
+    private static final Set<String> LOCAL_CHANNELS = Set.of("+sdown", "+switch-master", "__redis__:invalidate");
 
     private final Map<Kind, Map<String, Set<ClientSession>>> listeners = new ConcurrentHashMap<>();
     private final Consumer<Publication> others;
@@ -68,8 +78,32 @@ public final class Channels {
         return tell(message);
     }
 
+    @Override
+    public void received(Publication message) {
+        tell(message);
+    }
+
+    @Override
+    public void lost(String node) {
+        Set<ClientSession> affected = new HashSet<>();
+        listeners
+                .values()
+                .forEach(byName -> byName.forEach((name, sessions) -> {
+                    if (!LOCAL_CHANNELS.contains(name)) {
+                        affected.addAll(sessions);
+                    }
+                }));
+        if (!affected.isEmpty()) {
+            LOG.warn(
+                    "disconnecting {} subscribers that may have missed messages from node {}; check that node and the network",
+                    affected.size(),
+                    node);
+            affected.forEach(session -> session.loop().execute(session.line()::kill));
+        }
+    }
+
     /** Tells those who listen here, and returns how many there are: who listens in two ways counts twice. */
-    public int tell(Publication message) {
+    private int tell(Publication message) {
         Set<ClientSession> all = new LinkedHashSet<>();
         int count = 0;
         Set<ClientSession> ofChannel = of(kind(message)).getOrDefault(text(message.channel()), Set.of());
@@ -84,7 +118,9 @@ public final class Channels {
                 }
             }
         }
-        all.forEach(session -> session.loop().execute(() -> tell(session, message)));
+        all.stream()
+                .collect(Collectors.groupingBy(ClientSession::loop))
+                .forEach((loop, sessions) -> loop.execute(() -> sessions.forEach(session -> tell(session, message))));
         return count;
     }
 

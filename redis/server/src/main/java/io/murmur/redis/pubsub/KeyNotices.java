@@ -247,7 +247,7 @@ public final class KeyNotices {
 
         private void say(String channel, String content) {
             channels.accept(
-                    new Publication(0, listeners, false, channel.getBytes(ISO_8859_1), content.getBytes(ISO_8859_1)));
+                    new Publication(listeners, false, channel.getBytes(ISO_8859_1), content.getBytes(ISO_8859_1)));
         }
     }
 }

@@ -26,6 +26,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,6 +74,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** When bytes came last. */
     private long heardNanos = sinceNanos;
 
+    private boolean isPaused;
     private boolean isWorking;
     /** What has been read is still done, and nothing more is read. */
     private boolean isEnding;
@@ -354,7 +356,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private boolean hasRoom() {
-        return pipeline.hasRoom() && channel.isWritable();
+        return pipeline.hasRoom() && !isPaused && channel.isWritable();
     }
 
     /** Null when more has to come first. What is none is answered. */
@@ -442,6 +444,19 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void afterAnswers(Runnable task) {
         pipeline.runAfter(task, session);
+    }
+
+    @Override
+    public void pauseUntil(CompletableFuture<?> ready) {
+        if (!ready.isDone() && !isPaused) {
+            isPaused = true;
+            ready.thenRunAsync(
+                    () -> {
+                        isPaused = false;
+                        resume();
+                    },
+                    channel.eventLoop());
+        }
     }
 
     // ---- who it is

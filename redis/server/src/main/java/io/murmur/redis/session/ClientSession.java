@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,6 +57,9 @@ public final class ClientSession {
 
         /** Runs this once all that is under way has been answered; within a moment when a command waits for something to come. On its loop. */
         void afterAnswers(Runnable task);
+
+        /** Applies backpressure: starts no further command until the future completes. Call it on the event loop. */
+        void pauseUntil(CompletableFuture<?> ready);
 
         /** Closes it now. From any thread. */
         void kill();

@@ -46,6 +46,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -663,6 +664,18 @@ class RespConnectionTest {
         send("long a");
         assertThat(answers()).startsWith("$100000|");
         clients.forEach(EmbeddedChannel::close);
+    }
+
+    @Test
+    void startsNoCommandWhilePaused() {
+        CompletableFuture<String> ready = new CompletableFuture<>();
+        channel.pipeline().get(RespConnection.class).pauseUntil(ready);
+        send("ping");
+        assertThat(answers()).isEmpty();
+
+        ready.complete("");
+        channel.runPendingTasks();
+        assertThat(answers()).isEqualTo("+PONG|");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Of a session that has no connection. */
@@ -35,6 +36,9 @@ public class NoLine implements ClientSession.Line {
 
     @Override
     public void kill() {}
+
+    @Override
+    public void pauseUntil(CompletableFuture<?> ready) {}
 
     @Override
     public ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {

@@ -7,6 +7,7 @@ import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.ServerWords;
 import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
@@ -17,15 +18,19 @@ import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** SUBSCRIBE, PUBLISH, PUBSUB and the like: what clients tell each other on channels, and who listens. */
 public final class SubscribeCommands implements CommandGroup {
 
     private final Supplier<Channels> channels;
+    private final Supplier<CompletableFuture<?>> capacity;
 
-    public SubscribeCommands(Supplier<Channels> channels) {
+    /** @param capacity returns a future that completes when publishers may continue */
+    public SubscribeCommands(Supplier<Channels> channels, Supplier<CompletableFuture<?>> capacity) {
         this.channels = channels;
+        this.capacity = capacity;
     }
 
     @Override
@@ -147,11 +152,24 @@ public final class SubscribeCommands implements CommandGroup {
     private void publish(CommandCall call, boolean isSharded) {
         CommandRequest request = call.request();
         Publication message = new Publication(isSharded, request.word(1), request.word(2));
+        if (message.isTooLong()) {
+            throw new CommandRefusal("ERR a channel name is limited to 1 MiB, and a message to 8 MiB");
+        }
         if (call.isStaged()) {
-            call.afterwards(() -> channels.get().publish(message));
+            call.afterwards(() -> {
+                channels.get().publish(message);
+                call.session().line().pauseUntil(capacity.get());
+            });
             call.answer(Reply.number(channels.get().count(isSharded ? Kind.SHARDED : Kind.CHANNEL, name(request, 1))));
         } else {
-            call.answer(Reply.number(channels.get().publish(message)));
+            Reply receivers = Reply.number(channels.get().publish(message));
+            CompletableFuture<?> ready = capacity.get();
+            if (ready.isDone()) {
+                call.answer(receivers);
+            } else {
+                // Until it is answered, a long message counts against the budget for long requests.
+                ready.thenRunAsync(() -> call.answer(receivers), call.session().loop());
+            }
         }
     }
 

@@ -1,0 +1,43 @@
+package io.murmur.cluster.message;
+
+import io.murmur.model.Key;
+import java.util.List;
+
+/**
+ * A message of the stream that carries publications from one node to another. The {@link #id} is chosen at random and
+ * identifies the stream. An offset is the total {@link Publication#size} of all earlier publications of the stream,
+ * including those that the sender has dropped, so the receiver can detect every loss.
+ */
+public sealed interface PubSubMessage extends PeerMessage {
+
+    /** Shared by all messages from the sender, so that a short one does not overtake a long one. */
+    List<Key> ORDERING_KEYS = List.of(Key.of("publications", ""));
+
+    /**
+     * Carries one publication.
+     *
+     * @param acknowledged the offset of the last {@link Ack}, at which a receiver starts that does not know the stream
+     */
+    record Data(long id, long offset, long acknowledged, Publication publication) implements PubSubMessage {
+        @Override
+        public List<Key> orderingKeys() {
+            return ORDERING_KEYS;
+        }
+    }
+
+    /**
+     * Reports the current end of the stream, and requests an {@link Ack}.
+     *
+     * @param acknowledged as in {@link Data}
+     * @param isLast whether the sender is stopping and has nothing more to send
+     */
+    record Heartbeat(long id, long offset, long acknowledged, boolean isLast) implements PubSubMessage {
+        @Override
+        public List<Key> orderingKeys() {
+            return ORDERING_KEYS;
+        }
+    }
+
+    /** Echoes a {@link Heartbeat} after the receiver has processed everything before it. */
+    record Ack(long id, long offset, boolean isLast) implements PubSubMessage {}
+}

@@ -1,0 +1,68 @@
+package io.murmur.cluster.wire;
+
+import io.murmur.cluster.message.PubSubMessage;
+import io.murmur.cluster.message.Publication;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+
+/** Encodes and decodes {@link PubSubMessage}s. */
+final class PubSubCodec {
+
+    private static final int DATA = 100;
+    private static final int HEARTBEAT = 101;
+    private static final int ACK = 102;
+
+    private PubSubCodec() {}
+
+    static boolean isType(int type) {
+        return type >= DATA && type <= ACK;
+    }
+
+    static void write(WireWriter out, PubSubMessage message) {
+        if (message instanceof PubSubMessage.Data data) {
+            writeHeader(out, DATA, data.id(), data.offset());
+            out.writeVarint(data.acknowledged());
+            writePublication(out, data.publication());
+        } else if (message instanceof PubSubMessage.Heartbeat heartbeat) {
+            writeHeader(out, HEARTBEAT, heartbeat.id(), heartbeat.offset());
+            out.writeVarint(heartbeat.acknowledged());
+            out.writeByte(heartbeat.isLast() ? 1 : 0);
+        } else if (message instanceof PubSubMessage.Ack ack) {
+            writeHeader(out, ACK, ack.id(), ack.offset());
+            out.writeByte(ack.isLast() ? 1 : 0);
+        }
+    }
+
+    private static void writeHeader(WireWriter out, int type, long id, long offset) {
+        out.writeByte(type);
+        out.writeLong(id);
+        out.writeVarint(offset);
+    }
+
+    private static void writePublication(WireWriter out, Publication publication) {
+        out.writeText(publication.cache(), CacheSettings.MAX_NAME_LENGTH);
+        out.writeByte(publication.isSharded() ? 1 : 0);
+        out.writeBytes(publication.channel(), Publication.MAX_CHANNEL_BYTES);
+        out.writeBytes(publication.content(), Limits.VALUE_CEILING_BYTES);
+    }
+
+    static PubSubMessage read(int type, WireReader in) {
+        long id = in.readLong();
+        long offset = in.readVarint();
+        return switch (type) {
+            case DATA -> new PubSubMessage.Data(id, offset, in.readVarint(), readPublication(in));
+            case HEARTBEAT -> new PubSubMessage.Heartbeat(id, offset, in.readVarint(), in.readBoolean());
+            default -> new PubSubMessage.Ack(id, offset, in.readBoolean());
+        };
+    }
+
+    private static Publication readPublication(WireReader in) {
+        return new Publication(
+                in.readText(CacheSettings.MAX_NAME_LENGTH),
+                in.readBoolean(),
+                in.readBytes(Publication.MAX_CHANNEL_BYTES),
+                in.readBytes(Limits.VALUE_CEILING_BYTES));
+    }
+}

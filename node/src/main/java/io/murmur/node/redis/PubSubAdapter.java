@@ -1,0 +1,106 @@
+package io.murmur.node.redis;
+
+import io.murmur.cluster.message.PubSubMessage;
+import io.murmur.cluster.message.Publication;
+import io.murmur.engine.Engine;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.net.ShardLinks;
+import io.murmur.redis.backend.PubSubBackend;
+import io.netty.channel.EventLoop;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Connects a {@link PubSubSender} and a {@link PubSubReceiver} to this node's links and event loops. A node without a
+ * Redis port has one too, because the other nodes wait for its acknowledgements. Thread-safe.
+ */
+public final class PubSubAdapter implements PubSubBackend {
+
+    private final NodeId self;
+    private final Engine engine;
+    private final PubSubSender sender;
+    private final PubSubReceiver receiver;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    /** @param maxQueuedBytes the limit for publications that wait for other nodes */
+    public PubSubAdapter(NodeId self, Engine engine, ShardLinks links, long maxQueuedBytes) {
+        this.self = self;
+        this.engine = engine;
+        this.sender =
+                new PubSubSender(this::peers, links::send, this::afterAllLoops, maxQueuedBytes, new SecureRandom());
+        this.receiver = new PubSubReceiver(
+                links::send,
+                this::afterAllLoops,
+                message -> listeners.forEach(listener -> listener.received(message)),
+                node -> listeners.forEach(listener -> listener.lost(Ring.nameOf(engine.ring(), node))));
+    }
+
+    /** Starts to receive messages and to send heartbeats. */
+    public void start(EventLoop firstShardLoop) {
+        engine.onPubSub(this::receive);
+        firstShardLoop.scheduleWithFixedDelay(this::tick, 0, PubSubSender.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void receive(NodeId from, PubSubMessage message) {
+        switch (message) {
+            case PubSubMessage.Data data -> receiver.receive(from, data);
+            case PubSubMessage.Heartbeat heartbeat -> receiver.receive(from, heartbeat);
+            case PubSubMessage.Ack ack -> sender.acknowledged(from, ack);
+        }
+    }
+
+    private void tick() {
+        sender.tick(engine.shards().getFirst()::isAlive);
+        receiver.tick();
+    }
+
+    private Set<NodeId> peers() {
+        Ring ring = engine.ring();
+        return ring == null
+                ? Set.of()
+                : ring.participants().stream()
+                        .map(Member::id)
+                        .filter(node -> !node.equals(self))
+                        .collect(Collectors.toSet());
+    }
+
+    /** Runs a task after every event loop has run the tasks that are in its queue now. */
+    private void afterAllLoops(Runnable task) {
+        AtomicInteger remaining = new AtomicInteger(engine.shards().size());
+        engine.shards()
+                .forEach(shard -> shard.loop().execute(() -> {
+                    if (remaining.decrementAndGet() == 0) {
+                        task.run();
+                    }
+                }));
+    }
+
+    @Override
+    public void listen(Listener listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void broadcast(Publication message) {
+        sender.publish(message);
+    }
+
+    @Override
+    public CompletableFuture<?> capacity() {
+        return sender.capacity();
+    }
+
+    /** Sends the queued messages and ends the streams. Blocks for at most a second. */
+    public void stop() {
+        sender.close().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+        engine.onPubSub((from, message) -> {});
+    }
+}

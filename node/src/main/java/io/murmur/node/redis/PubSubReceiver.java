@@ -1,0 +1,87 @@
+package io.murmur.node.redis;
+
+import io.murmur.cluster.Network;
+import io.murmur.cluster.message.PubSubMessage;
+import io.murmur.cluster.message.Publication;
+import io.murmur.model.NodeId;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Delivers the publications of other nodes in order, and reports possible losses. A loss is reported at a gap in a stream,
+ * before any later publication is delivered, and when a stream falls silent without having been ended. Thread-safe.
+ */
+final class PubSubReceiver {
+
+    private final Network network;
+    private final Executor afterDelivery;
+    private final Consumer<Publication> onPublication;
+    private final Consumer<NodeId> onLoss;
+    private final Map<Long, Stream> streams = new HashMap<>();
+
+    private static final class Stream {
+        private final NodeId sender;
+        private long offset;
+        private int silentTicks;
+        private boolean isEnded;
+
+        Stream(NodeId sender, long offset) {
+            this.sender = sender;
+            this.offset = offset;
+        }
+    }
+
+    /**
+     * @param network must be thread-safe
+     * @param afterDelivery runs a task after the event loops have passed all earlier publications to local subscribers
+     * @param onLoss receives the node whose publications may have been lost
+     */
+    PubSubReceiver(
+            Network network, Executor afterDelivery, Consumer<Publication> onPublication, Consumer<NodeId> onLoss) {
+        this.network = network;
+        this.afterDelivery = afterDelivery;
+        this.onPublication = onPublication;
+        this.onLoss = onLoss;
+    }
+
+    synchronized void receive(NodeId from, PubSubMessage.Data data) {
+        Stream stream = advance(from, data.id(), data.offset(), data.acknowledged());
+        // A publication that was overtaken has already been reported as lost.
+        if (stream.offset == data.offset()) {
+            stream.offset += data.publication().size();
+            onPublication.accept(data.publication());
+        }
+    }
+
+    synchronized void receive(NodeId from, PubSubMessage.Heartbeat heartbeat) {
+        advance(from, heartbeat.id(), heartbeat.offset(), heartbeat.acknowledged()).isEnded |= heartbeat.isLast();
+        afterDelivery.execute(() ->
+                network.send(from, new PubSubMessage.Ack(heartbeat.id(), heartbeat.offset(), heartbeat.isLast())));
+    }
+
+    private Stream advance(NodeId from, long id, long offset, long acknowledged) {
+        Stream stream = streams.computeIfAbsent(id, unknown -> new Stream(from, acknowledged));
+        stream.silentTicks = 0;
+        if (offset > stream.offset) {
+            stream.offset = offset;
+            onLoss.accept(from);
+        }
+        return stream;
+    }
+
+    /** Removes the streams that have been silent for {@link PubSubSender#TIMEOUT_TICKS} calls. */
+    synchronized void tick() {
+        for (Iterator<Stream> all = streams.values().iterator(); all.hasNext(); ) {
+            Stream stream = all.next();
+            if (++stream.silentTicks >= PubSubSender.TIMEOUT_TICKS) {
+                all.remove();
+                if (!stream.isEnded) {
+                    onLoss.accept(stream.sender);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.message.PubSubMessage;
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests pub/sub with the publisher and the subscriber at different nodes. */
+@Timeout(120)
+class PubSubTest {
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
+
+    private TestCluster cluster;
+    private RespClient publisher;
+    private RespClient subscriber;
+
+    @BeforeEach
+    void connect() throws Exception {
+        cluster = CLUSTER.get();
+        publisher = new RespClient(cluster.node("a").respPort());
+        subscriber = new RespClient(cluster.node("b").respPort());
+        subscriber.say("SUBSCRIBE news");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        publisher.close();
+        subscriber.close();
+    }
+
+    private void expect(String content) throws IOException {
+        assertThat(subscriber.receive()).isEqualTo("[\"message\", \"news\", \"" + content + "\"]");
+    }
+
+    /** Closes the connections that a node's shards have opened. */
+    private void closeLinksOf(String name) {
+        cluster.node(name).shardLinks().connectTo(Set.of());
+        cluster.node(name).shardLinks().seen().join();
+    }
+
+    @Test
+    void shortMessagesDoNotOvertakeLongOnes() throws IOException {
+        String large = "x".repeat(700_000);
+        for (int i = 0; i < 5; i++) {
+            publisher.say("MULTI");
+            publisher.ask("PUBLISH", "news", large);
+            publisher.say("PUBLISH news short");
+            publisher.say("EXEC");
+            expect(large);
+            expect("short");
+        }
+    }
+
+    @Test
+    void deliversEveryMessageOfALongPipeline() throws IOException {
+        String padding = "x".repeat(10_000);
+        for (int i = 0; i < 3_000; i++) {
+            publisher.send("PUBLISH", "news", i + padding);
+        }
+        for (int i = 0; i < 3_000; i++) {
+            expect(i + padding);
+        }
+    }
+
+    @Test
+    void rejectsAChannelNameThatCannotBeSentToOtherNodes() throws IOException {
+        assertThat(publisher.ask("PUBLISH", "c".repeat(1 << 20), "1")).isEqualTo("0");
+        assertThat(publisher.ask("PUBLISH", "c".repeat((1 << 20) + 1), "2")).contains("limited to 1 MiB");
+        publisher.say("PUBLISH news 3");
+        expect("3");
+    }
+
+    @Test
+    @OwnCluster
+    void usesInboundConnectionsAndDisconnectsSubscribersAfterALoss() throws IOException {
+        closeLinksOf("a");
+        publisher.say("PUBLISH news inbound");
+        expect("inbound");
+
+        try (RespClient sentinel = subscriber.another()) {
+            sentinel.say("SUBSCRIBE +switch-master");
+            cluster.node("a")
+                    .shardLinks()
+                    .send(cluster.node("b").self(), new PubSubMessage.Heartbeat(1, 1_000, 0, false));
+
+            assertThat(subscriber.isClosed()).isTrue();
+            assertThat(sentinel.say("PING")).contains("pong");
+        }
+    }
+}
