@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.node.demo.LocalCluster;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
+import io.murmur.transport.SystemClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,7 +19,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -73,7 +78,8 @@ class ClientLimitsTest {
         for (AutoCloseable connection : connections) {
             connection.close();
         }
-        Await.until("all Redis clients are gone", () -> metric("murmur_resp_connections") == 0);
+        Await.until(
+                "all clients are gone", () -> metric("murmur_resp_connections") + metric("murmur_connections") == 0);
     }
 
     private <T extends AutoCloseable> T keep(T connection) {
@@ -152,6 +158,25 @@ class ClientLimitsTest {
         }
 
         assertThat(metric("murmur_evicted_clients_total")).isGreaterThan(evictedBefore);
+    }
+
+    @Test
+    void disconnectsJavaClientsThatNeverRead() throws IOException {
+        RespClient other = redis();
+        assertThat(other.ask("SET", "large", "v".repeat(50_000))).isEqualTo("OK");
+        double evictedBefore = metric("murmur_evicted_clients_total");
+        byte[][] requests = new byte[600][];
+        long deadline = new SystemClock().monotonicNanos() + TimeUnit.SECONDS.toNanos(30);
+        Arrays.setAll(
+                requests,
+                id -> RawConnection.frame(new ClientRequest.Get(id, 0, deadline, Key.of("default", "large"), null)));
+
+        for (int slow = 0; slow < 12; slow++) {
+            keep(RawConnection.greeted(cluster.port(0))).send(requests);
+        }
+
+        Await.until("a client is disconnected", () -> metric("murmur_evicted_clients_total") > evictedBefore);
+        assertThat(other.say("STRLEN large")).isEqualTo("50000");
     }
 
     @ParameterizedTest
