@@ -5,6 +5,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %thread %msg%n%ex{5}</pattern>
     </encoder>
   </appender>
+  <logger name="io.murmur.engine.clock" level="${murmur.test.log:-OFF}"/>
   <root level="${murmur.test.log:-WARN}">
     <appender-ref ref="console"/>
   </root>

@@ -138,7 +138,7 @@ final class BatchCalls<K, V> {
                     true,
                     true,
                     options);
-            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, CacheCodec.receipt(result, null))));
+            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
         }
         return together("putAll", wrong, parts);
     }

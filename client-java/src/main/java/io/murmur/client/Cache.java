@@ -53,7 +53,7 @@ public final class Cache<K, V> {
         this.name = name;
         this.keys = keys;
         this.values = values;
-        this.codec = new CacheCodec<>(name, keys, values, seesMarkers);
+        this.codec = new CacheCodec<>(name, keys, values, seesMarkers, router::leadMillis);
         this.router = router;
         this.clock = clock;
         this.callTimeout = callTimeout;
@@ -206,7 +206,7 @@ public final class Cache<K, V> {
                             false,
                             options);
                 },
-                CacheCodec::receipt);
+                codec::receipt);
     }
 
     public CompletableFuture<Receipt> delete(K key) {
@@ -234,7 +234,7 @@ public final class Cache<K, V> {
                             false,
                             options);
                 },
-                CacheCodec::receipt);
+                codec::receipt);
     }
 
     public CompletableFuture<Receipt> clear() {
@@ -261,7 +261,7 @@ public final class Cache<K, V> {
                             true,
                             options);
                 },
-                CacheCodec::receipt);
+                codec::receipt);
     }
 
     public CompletableFuture<Change<V>> putIfAbsent(K key, V value) {

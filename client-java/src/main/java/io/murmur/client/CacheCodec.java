@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Codec of one cache's calls: keys and values as they travel, and results as callers get them. What does not fit is a {@link MurmurException}. */
@@ -22,12 +23,15 @@ final class CacheCodec<K, V> {
     private final Codec<K> keys;
     private final Codec<V> values;
     private final boolean seesMarkers;
+    private final LongSupplier leadMillis;
 
     /**
      * @param name of the cache
      * @param seesMarkers whether a {@link Marker} is read as bytes, and not as nothing
+     * @param leadMillis supplies how far versions and expiry times are ahead of the real time
      */
-    CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesMarkers) {
+    CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesMarkers, LongSupplier leadMillis) {
+        this.leadMillis = leadMillis;
         this.name = name;
         this.keys = keys;
         this.values = values;
@@ -122,7 +126,7 @@ final class CacheCodec<K, V> {
                 version(value.seen()),
                 live == null || live.expiresAtMillis() == Cell.NEVER
                         ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(live.expiresAtMillis())),
+                        : Optional.of(Instant.ofEpochMilli(live.expiresAtMillis() - leadMillis.getAsLong())),
                 Optional.ofNullable(trace));
     }
 
@@ -183,20 +187,20 @@ final class CacheCodec<K, V> {
         }
     }
 
-    static Receipt receipt(Result result, @Nullable CallTrace trace) {
+    Receipt receipt(Result result, @Nullable CallTrace trace) {
         if (!(result instanceof ClientReply.Written written)) {
             throw unexpected(result);
         }
         return new Receipt(
-                new EntryVersion(written.version()),
+                new EntryVersion(written.version(), leadMillis.getAsLong()),
                 written.acknowledged(),
                 written.required(),
                 written.standIns(),
                 Optional.ofNullable(trace));
     }
 
-    private static Optional<EntryVersion> version(@Nullable Version version) {
-        return version == null ? Optional.empty() : Optional.of(new EntryVersion(version));
+    private Optional<EntryVersion> version(@Nullable Version version) {
+        return version == null ? Optional.empty() : Optional.of(new EntryVersion(version, leadMillis.getAsLong()));
     }
 
     private static MurmurException unexpected(@Nullable Object answer) {

@@ -7,9 +7,11 @@ import java.time.Instant;
 public final class EntryVersion implements Comparable<EntryVersion> {
 
     private final Version version;
+    private final long leadMillis;
 
-    EntryVersion(Version version) {
+    EntryVersion(Version version, long leadMillis) {
         this.version = version;
+        this.leadMillis = leadMillis;
     }
 
     Version wireVersion() {
@@ -18,7 +20,7 @@ public final class EntryVersion implements Comparable<EntryVersion> {
 
     /** When it was written, by the clock of the node that was asked to. */
     public Instant writtenAt() {
-        return Instant.ofEpochMilli(version.wallMillis());
+        return Instant.ofEpochMilli(version.wallMillis() - leadMillis);
     }
 
     @Override

@@ -76,6 +76,7 @@ final class Router implements Link.Listener {
     private final Runnable drain = this::drain;
 
     private final KnownRing known;
+    private volatile long leadMillis;
     private boolean fetchingRing;
     private long toldTimeNanos;
     private long sweptNanos;
@@ -134,6 +135,11 @@ final class Router implements Link.Listener {
 
     int connectedNodes() {
         return links.connected();
+    }
+
+    /** Returns how far versions and expiry times are ahead of the real time. Thread-safe. */
+    long leadMillis() {
+        return leadMillis;
     }
 
     long retries() {
@@ -267,6 +273,7 @@ final class Router implements Link.Listener {
         if (reply instanceof ClientReply.RingReply answer) {
             toldTimeNanos = clock.monotonicNanos();
             stamps.learn(answer.wallMillis(), toldTimeNanos);
+            leadMillis = answer.leadMillis();
             if (known.adopt(answer.ring(), link, links)) {
                 links.leadTo(answer.ring(), seeds);
                 firstRing.complete(answer.ring());
@@ -320,12 +327,20 @@ final class Router implements Link.Listener {
         if (failure instanceof Failure.StaleRing) {
             fetchRing(link);
         }
-        if (failure instanceof Failure.ClockDrift && call.discardUnusedVersion()) {
-            stamps.forget();
+        boolean isDrift = failure instanceof Failure.ClockDrift && failure.effect() == Effect.NONE;
+        if (isDrift) {
+            link.suspect(clock.monotonicNanos() + SUSPECT_NANOS);
+        }
+        // After the cluster time has moved forward, a new write looks so old that its deadline seems to have passed.
+        boolean mayBeBehind = call.isWrite() && failure instanceof Failure.Timeout && failure.effect() == Effect.NONE;
+        if (isDrift || mayBeBehind) {
+            if (call.discardUnusedVersion() && isDrift) {
+                stamps.forget();
+            }
             fetchRing(link);
         }
         // Who is refused before anything is done costs nothing but the question.
-        boolean isCheap = failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
+        boolean isCheap = isDrift || failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
         // An attempt that has no time to be answered would only make unknown what is known.
         if (backoffNanos == RetryPause.NEVER || !mayRetry(call, backoffNanos + RetryPause.FIRST_NANOS, isCheap)) {
             complete(call, reply);

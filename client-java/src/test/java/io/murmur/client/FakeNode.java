@@ -315,7 +315,7 @@ final class FakeNode implements AutoCloseable {
         Ring known = ring;
         return known == null
                 ? one(get, new ClientReply.Failed(new Failure.BadRequest("no ring yet")))
-                : new ClientReply.RingReply(get.id(), known.epoch(), known, clock.wallMillis());
+                : new ClientReply.RingReply(get.id(), known.epoch(), known, clock.wallMillis(), 0);
     }
 
     private ClientReply one(ClientRequest request, Result result) {

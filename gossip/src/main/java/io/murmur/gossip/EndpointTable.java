@@ -21,12 +21,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndpointTable {
 
+    /**
+     * Leaves room to raise any generation. The limit does not depend on the time: a node that once started with its
+     * clock far ahead keeps its high generation.
+     */
+    static final long MAX_GENERATION = Long.MAX_VALUE / 2;
+
     private final Map<NodeId, Endpoint> endpoints = new HashMap<>();
     /** The same in the order of acquaintance. */
     private final List<Endpoint> acquaintances = new ArrayList<>();
 
     private final RemovedNodes quarantine;
-    private final long generationAheadMillis;
+
     private final Function<EndpointState, Endpoint> acquaint;
     private final Findings findings;
 
@@ -48,7 +54,6 @@ final class EndpointTable {
         this.ownDigest = own.digest();
         this.ownAttributes = own.attributes();
         this.quarantine = new RemovedNodes(settings.quarantine().toNanos());
-        this.generationAheadMillis = settings.generationAhead().toMillis();
         this.acquaint = acquaint;
         this.findings = findings;
     }
@@ -180,8 +185,7 @@ final class EndpointTable {
     }
 
     private boolean isRefused(EndpointDigest said) {
-        return said.generation() > wallMillis + generationAheadMillis
-                || quarantine.holds(said.node(), said.generation(), nowNanos);
+        return said.generation() > MAX_GENERATION || quarantine.holds(said.node(), said.generation(), nowNanos);
     }
 
     /**

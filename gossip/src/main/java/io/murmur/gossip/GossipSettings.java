@@ -8,7 +8,6 @@ import java.time.Duration;
  * @param interval between two rounds
  * @param messageBytes what the lists of one message may take on the wire, 1 KiB to 1 MiB; what does not fit waits for the next
  * @param quarantine how long nothing is heard of a removed node
- * @param generationAhead how far ahead of the own wall clock a generation may be
  * @param loadInterval how often a changed load is told at most; in a cluster of more than {@code loadsAtOnce} nodes so much less often, as it has
  *     more
  * @param loadsAtOnce how many nodes may tell theirs within an interval
@@ -18,7 +17,7 @@ public record GossipSettings(
         Duration interval,
         int messageBytes,
         Duration quarantine,
-        Duration generationAhead,
+
         Duration loadInterval,
         int loadsAtOnce,
         DetectionSettings detection) {
@@ -27,7 +26,6 @@ public record GossipSettings(
             Duration.ofSeconds(1),
             8 << 10,
             Duration.ofSeconds(60),
-            Duration.ofDays(1),
             Duration.ofSeconds(5),
             100,
             DetectionSettings.DEFAULT);

@@ -62,8 +62,7 @@ public final class Gossiper implements Liveness {
     private @Nullable Timer nextRound;
 
     /**
-     * @param own the first state: its generation must be greater than that of any life before, and at most {@link
-     *     GossipSettings#generationAhead} ahead of everybody's wall clock
+     * @param own the first state: its generation must be greater than that of any life before
      */
     public Gossiper(
             GossipEnvironment environment, GossipSettings settings, EndpointState own, GossipListener listener) {

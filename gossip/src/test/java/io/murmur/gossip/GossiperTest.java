@@ -147,11 +147,11 @@ class GossiperTest {
     // ---- generations
 
     @Test
-    void aStateFromTheFutureIsRefused() {
+    void rejectsGenerationThatCouldOverflow() {
         Actor two = stage.meet(2);
         Actor prophet = stage.cast(3);
         prophet.talks = false;
-        prophet.generation = Stage.WALL_MILLIS + DAY_MILLIS + 3600;
+        prophet.generation = EndpointTable.MAX_GENERATION + 1;
 
         stage.introduce(prophet);
         stage.say(two, new Syn(0, List.of(prophet.digest())));
@@ -164,9 +164,9 @@ class GossiperTest {
     }
 
     @Test
-    void aGenerationWithinADayOfTheOwnClockIsTaken() {
+    void acceptsNodeThatOnceStartedWithItsClockAYearAhead() {
         Actor two = stage.cast(2);
-        two.generation = Stage.WALL_MILLIS + DAY_MILLIS - 3600;
+        two.generation = Stage.WALL_MILLIS + 365 * DAY_MILLIS;
 
         stage.introduce(two);
 

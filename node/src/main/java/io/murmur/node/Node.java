@@ -101,7 +101,7 @@ public final class Node implements NodeView, AutoCloseable {
     private static final Duration LONGEST_WAIT_FOR_ROOM = Duration.ofSeconds(1);
 
     private final NodeConfiguration configuration;
-    private final Clock clock = new SystemClock();
+    private final Clock clock;
     private final FileDisk disk;
     private final @Nullable Security security;
     private final NodeId self;
@@ -132,7 +132,9 @@ public final class Node implements NodeView, AutoCloseable {
     /** Whether whoever goes on from this data folder is this node, wherever that is. */
     private boolean endsInOrder;
 
-    private Node(NodeConfiguration configuration, Fatal fatal) throws IOException {
+    /** Starts a node with {@code clock} as its system clock; see {@link #start}. */
+    Node(NodeConfiguration configuration, Clock clock, Fatal fatal) throws IOException {
+        this.clock = clock;
         this.configuration = configuration;
         this.caches = Caches.of(configuration.caches(), configuration.maxBytes());
         try {
@@ -282,13 +284,13 @@ public final class Node implements NodeView, AutoCloseable {
 
     private Backend redisBackend() {
         return new Backend(
-                new DataAdapter(engine, clock, this::shardOfSlot),
+                new DataAdapter(engine, engine.clock(), this::shardOfSlot),
                 new ChangeAdapter(engine),
                 new ClusterAdapter(self, engine, control, shardLinks, cacheAdmin, this::isStopping),
                 pubSub,
                 new FactsAdapter(
                         FactsAdapter.profile(self, configuration),
-                        clock,
+                        engine.clock(),
                         caches,
                         engine,
                         () -> readiness().isThere(),
@@ -325,7 +327,7 @@ public final class Node implements NodeView, AutoCloseable {
      * @throws IOException with one line for the operator: folder or port cannot be had
      */
     public static Node start(NodeConfiguration configuration, Fatal fatal) throws IOException {
-        return new Node(configuration, fatal);
+        return new Node(configuration, new SystemClock(), fatal);
     }
 
     private EngineEnvironment environment(Fatal fatal) {

@@ -50,8 +50,7 @@ class FuzzTest {
                 SilentPeer member = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
             Node node = cluster.start("a");
             assertThat(node.awaitReady(20, TimeUnit.SECONDS)).isTrue();
-            // A node is ready before it has reached anyone else.
-            Await.until("the member is dialled", () -> member.connections() > 0);
+            member.awaitReachedBy(node);
             long heapBefore = usedHeap();
             long connections = fuzz(cluster, frames);
 

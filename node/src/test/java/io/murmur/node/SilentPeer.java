@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.NodeId;
@@ -48,11 +49,13 @@ final class SilentPeer implements AutoCloseable {
         }
     }
 
-    /** Waits until every shard of the other node of the cluster is connected to this peer. */
+    /** Waits until every shard of the other node of the cluster is connected to this peer, and confirms its clock. */
     void awaitReachedBy(Node node) {
-        Await.until(
-                "all shards reach " + name,
-                () -> Http.get(node, "/health/ready").statusCode() == 200);
+        Await.until("all shards reach " + name, () -> {
+            node.engine()
+                    .receive(id, new ClockMessage.Reading(System.nanoTime(), System.currentTimeMillis(), 0, 0, true));
+            return Http.get(node, "/health/ready").statusCode() == 200;
+        });
     }
 
     /** Ends the silence: refuses as overloaded every write that has arrived or still arrives on the open connections. */
@@ -72,10 +75,6 @@ final class SilentPeer implements AutoCloseable {
         } catch (IOException e) {
             // The test has closed this peer.
         }
-    }
-
-    int connections() {
-        return connections.size();
     }
 
     @Override

@@ -74,9 +74,8 @@ class StalledTest {
         try (TestCluster cluster = TestCluster.founded(folder, Map.of("timeouts.write", "2s"), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {
             Node node = cluster.start("a");
-            assertThat(node.awaitReady(20, TimeUnit.SECONDS)).isTrue();
+            peer.awaitReachedBy(node);
             try (RawConnection client = RawConnection.greeted(cluster.port("a"))) {
-                Await.until("both shards' links", () -> peer.connections() >= 2);
                 byte[] value = new byte[4 << 20];
 
                 for (int i = 0; i < 60; i++) {

@@ -7,11 +7,14 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.cluster.ClockStatus;
 import io.murmur.gossip.LivenessState;
+import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.node.cli.TrainingRun;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.transport.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +121,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public Node start(String name, String... changes) throws IOException {
-        Node node = Node.start(configuration(name, changes), (reason, cause) -> {
+        return start(name, new SystemClock(), changes);
+    }
+
+    /** Starts a node with {@code clock} as its system clock. */
+    Node start(String name, Clock clock, String... changes) throws IOException {
+        Node node = new Node(configuration(name, changes), clock, (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
         running.put(name, node);
@@ -161,6 +169,11 @@ public final class TestCluster implements AutoCloseable {
                         node.getKey() + ": " + node.getValue().readiness().whyNot());
             }
         }
+        Await.until(
+                "the nodes have compared their clocks",
+                () -> nodes().stream()
+                        .allMatch(node -> running.size() == 1
+                                || node.engine().clockStatus().equals(ClockStatus.TRUSTED)));
         try (MurmurClient client = client()) {
             Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
             Await.until(

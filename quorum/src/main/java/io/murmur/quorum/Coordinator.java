@@ -64,7 +64,12 @@ final class Coordinator {
             case ClientRequest.GetChanges changes -> throw new IllegalStateException("no shard's: " + changes);
             case ClientRequest.GetRing ignored -> {
                 Ring ring = context.environment().ring().current();
-                reply.accept(new ClientReply.RingReply(id, ring.epoch(), ring, context.wallMillis()));
+                reply.accept(new ClientReply.RingReply(
+                        id,
+                        ring.epoch(),
+                        ring,
+                        context.wallMillis(),
+                        context.environment().clock().leadMillis()));
             }
         }
     }

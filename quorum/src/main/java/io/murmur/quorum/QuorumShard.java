@@ -16,10 +16,12 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.Pending;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounters;
@@ -51,6 +53,7 @@ public final class QuorumShard {
     private final QuorumSettings settings;
     private final Replica replica;
     private final CallContext context;
+    private final ClockGate clockGate;
     private final CasCoordinator atomics;
     private final GroupChanges transactions;
     private final WriteCoordinator writes;
@@ -74,6 +77,7 @@ public final class QuorumShard {
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
         this.replica = new Replica(environment, settings, hybridClock, counters, greatestTimestamp, greatestPromise);
         this.context = new CallContext(environment, settings, hybridClock, replica, counters);
+        this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::settleLock);
         this.transactions = new GroupChanges(context, atomics);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
@@ -140,6 +144,10 @@ public final class QuorumShard {
      * @param sinceNanos when it came, on the monotonic clock
      */
     public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> coordinate(request, sinceNanos, reply));
+            return;
+        }
         coordinator.coordinate(request, sinceNanos, reply);
     }
 
@@ -155,12 +163,20 @@ public final class QuorumShard {
     /** The same for a call that came to this node some time ago. */
     public <R> void change(
             Key key, long sinceNanos, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> then) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> change(key, sinceNanos, deadlineNanos, change, then));
+            return;
+        }
         atomics.change(key, sinceNanos, deadlineNanos, change, null, then);
     }
 
     /** The same, once, however often it is asked for, here and elsewhere, with this origin. */
     public <R> void changeOnce(
             Key key, long deadlineNanos, ChangeFunction<R> change, Origin origin, Consumer<CasOutcome<R>> then) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> changeOnce(key, deadlineNanos, change, origin, then));
+            return;
+        }
         atomics.change(key, context.now(), deadlineNanos, change, origin, then);
     }
 
@@ -183,12 +199,25 @@ public final class QuorumShard {
             long deadlineNanos,
             GroupFunction<R> change,
             Consumer<CasOutcome<R>> then) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> changeAll(keys, sinceNanos, deadlineNanos, change, then));
+            return;
+        }
         transactions.change(keys, sinceNanos, deadlineNanos, change, then);
     }
 
     /** Lists some keys of a cache that hold a value, and answers exactly once; at once or later. */
     public void keys(KeysCall call, Consumer<KeysOutcome> then) {
-        keyLists.list(call, then);
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> keys(call, then));
+            return;
+        }
+        Failure refusal = clockGate.readRefusal();
+        if (refusal == null) {
+            keyLists.list(call, then);
+        } else {
+            then.accept(new KeysOutcome.Failed(refusal));
+        }
     }
 
     /**
@@ -212,12 +241,23 @@ public final class QuorumShard {
      * would not.
      */
     public @Nullable String lacking(int partition) {
-        return context.plans().lacking(partition);
+        String lacking = context.plans().lacking(partition);
+        return lacking == null && clockGate.isAwaitingComparison() ? "comparing its clock with other nodes" : lacking;
+    }
+
+    /** Returns the gate that must be notified of the status of the node's clock. */
+    public ClockGate clockGate() {
+        return clockGate;
+    }
+
+    /** Returns the time of the greatest version that this shard has issued or observed, since the Unix epoch. */
+    public long highWaterMillis() {
+        return context.hybridClock().highWaterMillis();
     }
 
     /** Calls on their way; 0 when a stopping node has drained. Of what this node does by itself nobody waits for the end. */
     public int pendingCalls() {
-        return context.pendingCalls() - backgroundChanges;
+        return context.pendingCalls() + clockGate.delayedRequests() - backgroundChanges;
     }
 
     /**

@@ -181,7 +181,7 @@ class CallsTest {
 
         bench.call(new ClientRequest.GetRing(7, 1, bench.inFiveSeconds()));
 
-        assertThat(bench.replies).containsExactly(new ClientReply.RingReply(7, 2, bench.ring, Bench.WALL_MILLIS));
+        assertThat(bench.replies).containsExactly(new ClientReply.RingReply(7, 2, bench.ring, Bench.WALL_MILLIS, 0));
     }
 
     @Test

@@ -4,11 +4,13 @@ import io.murmur.antientropy.BootstrapTask;
 import io.murmur.cache.eviction.BudgetShares;
 import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
+import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
@@ -23,9 +25,11 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.EngineEnvironment.OfControl;
+import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.RingConsensus;
+import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
@@ -71,6 +75,8 @@ public final class Engine implements Receiver {
     private final Loop control;
     private final Fatal fatal;
     private final MembershipListener listener;
+    private final ClockMonitor clocks;
+    private final Clock clock;
     private final ReplicaStore store;
     private final List<EngineShard> shards = new ArrayList<>();
     private final ShardRouter router;
@@ -95,6 +101,8 @@ public final class Engine implements Receiver {
         DiskRingStore ringStore = new DiskRingStore(environment.disk(), environment.reads(), control, fatal);
         Ring kept = environment.control().ring() == null ? RingConsensus.storedRing(ringStore) : null;
         check(kept);
+        this.clocks = clockMonitor(environment);
+        this.clock = interception.clock(clocks.clock());
         List<Executor> loops = environment.shards().stream()
                 .map(shard -> (Executor) shard.loop())
                 .toList();
@@ -113,16 +121,16 @@ public final class Engine implements Receiver {
         this.router = new ShardRouter(shards, settings.store().shardOfSlot(), this::ring);
         this.changes = tracker(environment, false);
         this.journals = new ChangeJournals(
-                environment.clock(),
+                clock,
                 control.timers(),
                 environment.control().random(),
                 settings.membership().caches(),
                 () -> tracker(environment, true),
                 settings.keysWorthAReport());
-        this.census = new KeyCensus(settings.self().id(), environment.clock(), shards, this::ring);
+        this.census = new KeyCensus(settings.self().id(), clock, shards, this::ring);
         BudgetShares shares = new BudgetShares();
         for (int index = 0; index < environment.shards().size(); index++) {
-            shards.add(new EngineShard(index, settings, environment, interception, rings, shares, store));
+            shards.add(new EngineShard(index, settings, environment, interception, rings, clocks, shares, store));
         }
         this.membership =
                 environment.control().ring() == null ? membership(environment, interception, ringStore) : null;
@@ -133,10 +141,29 @@ public final class Engine implements Receiver {
         this.ring = kept;
     }
 
+    private ClockMonitor clockMonitor(EngineEnvironment environment) {
+        return new ClockMonitor(
+                new ClockMonitor.Environment(
+                        settings.self().id(),
+                        environment.clock(),
+                        control,
+                        environment.control().network(),
+                        environment.control().connected(),
+                        this::collectHighWater,
+                        status -> shards.forEach(shard -> shard.loop().execute(() -> shard.clockChanged(status)))),
+                settings.quorum().apply(0).maxClockDrift());
+    }
+
+    private void collectHighWater() {
+        for (EngineShard shard : shards) {
+            shard.loop().execute(() -> clocks.raiseHighWater(shard.quorum().highWaterMillis()));
+        }
+    }
+
     private ChangeTracker tracker(EngineEnvironment environment, boolean isForFollowers) {
         return new ChangeTracker(
                 settings.self().id(),
-                environment.clock(),
+                clock,
                 control.timers(),
                 environment.control().network(),
                 environment.control().random(),
@@ -240,6 +267,7 @@ public final class Engine implements Receiver {
 
     /** Ends the shards' work: what owners still miss is left to them as hints. Completes when those are durable. */
     public CompletableFuture<Void> stopShards() {
+        clocks.stop();
         return CompletableFuture.allOf(shards.stream()
                 .map(shard -> {
                     CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -341,6 +369,7 @@ public final class Engine implements Receiver {
         for (EngineShard shard : shards) {
             shard.loop().run(shard::ringChanged);
         }
+        clocks.ringChanged(rings.current());
     }
 
     /** Catches up on the shard that owns the partition, and answers on the control thread. */
@@ -389,6 +418,14 @@ public final class Engine implements Receiver {
         pubSubListener = listener;
     }
 
+    /** Reports that a connection to a node has been opened. Call it on the control thread. */
+    public void connected(NodeId node) {
+        clocks.connected(node);
+        if (membership != null) {
+            membership.connected(node);
+        }
+    }
+
     @Override
     public void receive(NodeId from, Message message) {
         switch (message) {
@@ -429,6 +466,7 @@ public final class Engine implements Receiver {
                     journals.receive(from, report);
                 });
             case GossipMessage rumour -> control.run(() -> membership().receive(from, rumour));
+            case ClockMessage time -> control.run(() -> clocks.receive(from, time));
             case RingMessage about -> control.run(() -> membership().receive(from, about));
             case ClientRequest ignored -> LOG.error("a client's request from a node: {}", message);
             case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
@@ -496,6 +534,16 @@ public final class Engine implements Receiver {
     }
 
     // ---- for those who look
+
+    /** Returns the cluster time, which versions and expiry times refer to. */
+    public Clock clock() {
+        return clock;
+    }
+
+    /** Returns how this node's system clock compares with those of its peers. */
+    public ClockStatus clockStatus() {
+        return clocks.status();
+    }
 
     /** Counts the keys that this node itself holds, by cache; completes on any thread. */
     public CompletableFuture<Map<String, KeyCount>> keyCounts() {

@@ -6,6 +6,7 @@ import io.murmur.antientropy.SyncShard;
 import io.murmur.cache.CacheShard;
 import io.murmur.cache.eviction.BudgetShares;
 import io.murmur.cache.eviction.CacheUse;
+import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
@@ -17,10 +18,12 @@ import io.murmur.cluster.atomic.GroupFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.engine.EngineEnvironment.OfShard;
 import io.murmur.engine.Latencies.Operation;
+import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
@@ -38,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Part of a node with a thread of its own: coordinators and replica of the partitions p with p mod shards = its index, and what keeps them equal to
@@ -71,6 +75,7 @@ public final class EngineShard {
             EngineEnvironment environment,
             Interception interception,
             RingSource rings,
+            ClockMonitor clocks,
             BudgetShares shares,
             ReplicaStore store) {
         OfShard world = environment.shards().get(index);
@@ -78,13 +83,14 @@ public final class EngineShard {
         this.index = index;
         this.loop = world.loop();
         this.liveness = world.liveness();
-        this.clock = environment.clock();
+        this.clock = interception.clock(clocks.clock());
+        Clock retentionClock = interception.clock(clocks.retentionClock());
         this.storage = interception.storage(store.shard(index));
         this.calls = new PeerCalls(index, rings, world.random());
         this.hints = new ShardHints(
                 new HintEnvironment(
                         self,
-                        environment.clock(),
+                        retentionClock,
                         world.loop().timers(),
                         world.network(),
                         calls,
@@ -98,7 +104,7 @@ public final class EngineShard {
                 settings.hints().apply(index));
         QuorumEnvironment quorumEnvironment = new QuorumEnvironment(
                 self,
-                environment.clock(),
+                clock,
                 world.loop().timers(),
                 world.network(),
                 calls,
@@ -110,11 +116,17 @@ public final class EngineShard {
         QuorumSettings quorumSettings = settings.quorum().apply(index);
         this.quorum =
                 new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
+        quorum.clockGate().update(clocks.status());
+        clocks.raiseHighWater(quorum.highWaterMillis());
+        clocks.raiseHighWater(IntStream.range(0, Slots.COUNT)
+                .mapToLong(store.purgeBoundaries(index)::of)
+                .max()
+                .orElseThrow());
         this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
         this.sync = new SyncShard(
                 new SyncEnvironment(
                         self,
-                        environment.clock(),
+                        retentionClock,
                         world.loop().timers(),
                         world.network(),
                         calls,
@@ -277,7 +289,9 @@ public final class EngineShard {
     /** Goes by a newer ring, or by the first. */
     void ringChanged() {
         quorum.ringChanged();
-        cache.ringChanged();
+        if (!quorum.clockGate().isStarting()) {
+            cache.ringChanged();
+        }
         if (hasRing) {
             sync.ringChanged();
             hints.ringChanged();
@@ -288,6 +302,14 @@ public final class EngineShard {
             }
             hints.open(sync::owed);
         }
+    }
+
+    /** Applies the result of a comparison of clocks. Expiry and eviction start with the first one. */
+    void clockChanged(ClockStatus status) {
+        if (quorum.clockGate().isStarting()) {
+            cache.ringChanged();
+        }
+        quorum.clockGate().update(status);
     }
 
     /** Leaves hints for whoever has not acknowledged yet, and keeps no more; calls back once they are durable. On the loop. */

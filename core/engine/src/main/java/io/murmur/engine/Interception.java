@@ -5,12 +5,18 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.Clock;
 
 /** Places between the parts of an {@link Engine} where tests look on and plant mistakes; nothing is there otherwise. */
 public interface Interception {
 
     /** No interception. */
     Interception NONE = new Interception() {};
+
+    /** Returns the clock that the node uses instead of {@code clock}. */
+    default Clock clock(Clock clock) {
+        return clock;
+    }
 
     /** Returns what the shard is to take for its storage. */
     default Storage storage(Storage storage) {

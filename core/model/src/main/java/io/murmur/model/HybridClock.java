@@ -34,6 +34,11 @@ public final class HybridClock {
         last = Math.max(last, version.timestamp());
     }
 
+    /** Returns the time of the greatest version issued or observed, in milliseconds since the Unix epoch. */
+    public long highWaterMillis() {
+        return last >>> Version.COUNTER_BITS;
+    }
+
     /** By how many milliseconds two clocks may differ that others accept the versions of. */
     public long mostApartMillis() {
         return 2 * maxDriftMillis;

@@ -36,8 +36,9 @@ public sealed interface ClientReply extends Message.Reply {
      * The coordinator's ring.
      *
      * @param wallMillis what its clock says, in milliseconds since the Unix epoch: clients give their writes versions by it
+     * @param leadMillis how far {@code wallMillis}, versions and expiry times are ahead of the real time; usually 0
      */
-    record RingReply(long id, long epoch, Ring ring, long wallMillis) implements ClientReply {}
+    record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {}
 
     /** The caches that can be used, according to the node's ring. */
     record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}

@@ -104,13 +104,13 @@ public sealed interface Failure {
         }
     }
 
-    /** So many owners refused the write's version as too far ahead of their clocks that the level cannot be reached. */
+    /** The coordinator's clock disagrees with its peers, or too many replicas rejected a version as too far ahead. */
     record ClockDrift(long millisTooFarAhead, Effect effect) implements Failure {
         @Override
         public String message() {
             return String.format(
                     Locale.ROOT,
-                    "clock drift: the version is %d ms beyond the allowed drift; synchronise the nodes' clocks (NTP)",
+                    "clock drift: a clock is %d ms beyond the allowed drift; synchronise the nodes' clocks (NTP)",
                     millisTooFarAhead);
         }
     }

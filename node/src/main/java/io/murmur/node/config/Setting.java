@@ -86,7 +86,7 @@ public enum Setting {
     READ_TIMEOUT("timeouts.read", "20s", "the longest a read may take, for callers who wait"),
     WRITE_TIMEOUT("timeouts.write", "20s", "the longest a write may take, for callers who wait"),
     DRAIN_TIMEOUT("timeouts.drain", "10s", "how long a stopping node waits for calls on their way"),
-    MAX_CLOCK_DRIFT("max-clock-drift", "500ms", "a write stamped further ahead of a replica's clock is refused"),
+    MAX_CLOCK_DRIFT("max-clock-drift", "500ms", "a node whose clock differs more from its peers rejects writes"),
     MAX_PENDING("max-pending", "16384", "calls a shard coordinates at once; one more is refused as overloaded"),
     HEDGE_SHARE("hedge-share", "0.05", "extra requests for slow owners, as a share of all reads, 0 to 1"),
     SLOW_REQUEST_THRESHOLD(

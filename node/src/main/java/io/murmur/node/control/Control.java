@@ -183,7 +183,7 @@ public final class Control implements MembershipListener {
             met.put(address, node);
         }
         membership().met();
-        membership().connected(node);
+        engine.get().connected(node);
         if (!node.equals(self)) {
             isWelcome = true;
             doubts.clear();

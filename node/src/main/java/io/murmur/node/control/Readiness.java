@@ -1,5 +1,6 @@
 package io.murmur.node.control;
 
+import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Disk;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -67,6 +68,10 @@ public final class Readiness {
             return ring.member(self) == null
                     ? control.awaited()
                     : "joining: catching up with the partitions it is to own";
+        }
+        ClockStatus clock = engine.clockStatus();
+        if (clock.isWrong()) {
+            return clock.problem();
         }
         List<String> damage = engine.store().damage();
         return damage.isEmpty() ? null : damage.get(0);

@@ -32,6 +32,7 @@ public final class CallContext {
     private final ReplicaPlans plans;
     private final ReplicaRequests requests;
     private final CallTimes times;
+    private final ClockGate clockGate;
     private final CallLimits limits;
     private final SlowCalls slowCalls;
     private final LateAcknowledgements lateAcknowledgements;
@@ -54,6 +55,7 @@ public final class CallContext {
         this.plans = new ReplicaPlans(environment, settings.caches());
         this.requests = new ReplicaRequests(environment, replica, counters);
         this.times = new CallTimes(environment.clock(), environment.timers(), hybridClock);
+        this.clockGate = new ClockGate(environment, settings);
         this.limits = new CallLimits(settings, counters);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
         this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings.maxPending());
@@ -89,6 +91,10 @@ public final class CallContext {
 
     public CallTimes times() {
         return times;
+    }
+
+    public ClockGate clockGate() {
+        return clockGate;
     }
 
     public CallLimits limits() {

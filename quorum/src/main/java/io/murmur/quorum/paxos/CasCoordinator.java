@@ -139,9 +139,12 @@ public final class CasCoordinator {
             CasCall.Told<R> told,
             @Nullable Origin origin) {
         CasCall<R> call = new CasCall<>(track, change, told, origin);
-        Failure drift = context.times().observe(origin);
-        if (drift != null) {
-            call.fail(drift);
+        Failure refusal = context.clockGate().writeRefusal(Level.SERIAL, placement);
+        if (refusal == null) {
+            refusal = context.times().observe(origin);
+        }
+        if (refusal != null) {
+            call.fail(refusal);
             return;
         }
         sendBatches.run();

@@ -42,6 +42,9 @@ public final class ReadCoordinator {
     public void get(ClientRequest request, Key key, @Nullable Level asked, Caller caller) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure refusal = context.refusal(key, cache);
+        if (refusal == null) {
+            refusal = context.clockGate().readRefusal();
+        }
         if (refusal != null || cache == null) {
             caller.reject(key, refusal);
             return;

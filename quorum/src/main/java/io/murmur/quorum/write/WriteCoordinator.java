@@ -169,7 +169,10 @@ public final class WriteCoordinator {
         Level level = asked == null ? cache.writeLevel() : asked;
         Failure refusal = level.equals(Level.SERIAL) && sloppy
                 ? new Failure.BadRequest("level SERIAL is for owners alone; nobody can stand in for them")
-                : context.times().observe(given);
+                : context.clockGate().writeRefusal(level, placement);
+        if (refusal == null) {
+            refusal = context.times().observe(given);
+        }
         if (refusal != null) {
             caller.reject(key, refusal);
             return;

@@ -127,7 +127,7 @@ public final class RespPort implements RespServer.Host {
         this.server = new RespServer(
                 this, commands, statistics, security, maxConnections, requestBytes, buffers, new Pauses());
         backend.changes().listen(server.tracking());
-        this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::wallMillis);
+        this.masterNotices = new MasterNotices(backend.cluster()::topology, server, node.clock()::unixMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.isOfUse()
                 ? new SocketKeeper(server::listening, otherSockets)
                 : null;
@@ -148,7 +148,7 @@ public final class RespPort implements RespServer.Host {
                 new CommandPages(this::commands),
                 new AclCommands(this::commands, this::statistics, this, security),
                 new ClusterCommands(backend.cluster()::topology, backend.data()::visitLocalKeys, security != null),
-                new SentinelCommands(this::toldTopology, node.clock()::wallMillis),
+                new SentinelCommands(this::toldTopology, node.clock()::unixMillis),
                 new SubscribeCommands(this::channels, backend.pubSub()::capacity),
                 new MurmurCommands(node.caches()),
                 new WaitCommand(this::holders),

@@ -9,6 +9,7 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
@@ -29,6 +30,7 @@ import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
@@ -220,7 +222,7 @@ final class MurmurProcess implements SimulatedProcess {
     @Override
     public void connected(NodeId node) {
         if (plan != null && bug.isNoticed(node)) {
-            environment.control().execute(() -> engine.membership().connected(node));
+            environment.control().execute(() -> engine.connected(node));
         }
     }
 
@@ -252,6 +254,12 @@ final class MurmurProcess implements SimulatedProcess {
 
     /** Looks on between the engine's parts, and plants the bug there. */
     private final class Planted implements Interception {
+
+        @Override
+        public Clock clock(Clock clock) {
+            return bug.inClock(clock, environment.clock());
+        }
+
         @Override
         public Storage storage(Storage storage) {
             return new ArrivalOrder(bug.inStorage(
@@ -611,6 +619,7 @@ final class MurmurProcess implements SimulatedProcess {
                     List.copyOf(reports.keySet()).forEach(node -> takeReport(node, report));
                 }
             }
+            case ClockMessage.Reading reading -> engine.receive(from, bug.inReading(reading, environment.clock()));
             default -> engine.receive(from, message);
         }
     }

@@ -6,6 +6,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Uses;
+import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
@@ -72,6 +73,36 @@ enum PlantedBug {
         @Override
         boolean isNoticed(NodeId connected) {
             return false;
+        }
+    },
+
+    /** Versions, expiry and purging use the system clock instead of the cluster time. */
+    USE_THE_SYSTEM_CLOCK {
+        @Override
+        Clock inClock(Clock cluster, Clock system) {
+            return system;
+        }
+    },
+
+    /** A node finds that every peer's system clock agrees with its own. */
+    AGREE_WITH_EVERY_CLOCK {
+        @Override
+        Reading inReading(Reading reading, Clock system) {
+            return new Reading(
+                    reading.id(),
+                    system.wallMillis(),
+                    reading.offsetMillis(),
+                    reading.highWaterMillis(),
+                    reading.isSynchronized());
+        }
+    },
+
+    /** The cluster time stays behind the versions that a peer has stored. */
+    IGNORE_HIGH_WATER_MARKS {
+        @Override
+        Reading inReading(Reading reading, Clock system) {
+            return new Reading(
+                    reading.id(), reading.systemMillis(), reading.offsetMillis(), 0, reading.isSynchronized());
         }
     },
 
@@ -1055,6 +1086,16 @@ enum PlantedBug {
     /** What is to keep what owners miss. */
     Hints inHints(Hints hints) {
         return hints;
+    }
+
+    /** Returns the clock that the node uses for the cluster time. */
+    Clock inClock(Clock cluster, Clock system) {
+        return cluster;
+    }
+
+    /** Returns the reading of a peer's clock as the node receives it. */
+    Reading inReading(Reading reading, Clock system) {
+        return reading;
     }
 
     /** How long hints count. */

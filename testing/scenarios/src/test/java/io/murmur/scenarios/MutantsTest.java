@@ -50,6 +50,10 @@ class MutantsTest {
                 // Killed by WatchTest.
                 PlantedBug.WATCH_COMPARES_VALUES,
                 PlantedBug.REWRITE_COUNTS_AS_CHANGE,
+                // Killed by ClockErrorsTest.
+                PlantedBug.USE_THE_SYSTEM_CLOCK,
+                PlantedBug.AGREE_WITH_EVERY_CLOCK,
+                PlantedBug.IGNORE_HIGH_WATER_MARKS,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
                 // Killed by DurablePromiseTest.

@@ -47,6 +47,7 @@ final class FaultSchedule {
     private final List<Kind> kinds;
     private final long maxSkewMillis;
     private final long gapNanos;
+    private boolean hasClockSteps;
     private boolean over;
 
     /**
@@ -55,6 +56,8 @@ final class FaultSchedule {
      */
     FaultSchedule(World world, RandomGenerator random, long maxSkewMillis, boolean ringsChange) {
         this(world, random, maxSkewMillis, draw(random, ringsChange));
+        // A changing ring may shrink to one member, whose clock is then a majority.
+        this.hasClockSteps = !ringsChange;
     }
 
     /** With faults of these kinds. */
@@ -182,9 +185,20 @@ final class FaultSchedule {
             }
             case FAILED_SYNC -> world.disk(node).failNextSync();
             case STALL -> world.stall(node, Duration.ofMillis(random.nextLong(10, 2_000)));
-            case CLOCK_JUMP -> world.skew(node, skew());
+            case CLOCK_JUMP -> {
+                world.skew(node, skew());
+                if (hasClockSteps) {
+                    stepClock();
+                }
+            }
             case DEAF_TO_RINGS -> world.after(Duration.ofMillis(random.nextLong(1_000, 20_000)), world.deafen(node));
         }
+    }
+
+    /** Sets a clock forward or back by up to a day. It is always the same node's, because a majority must stay right. */
+    private void stepClock() {
+        long millis = random.nextLong(10_000, Duration.ofDays(1).toMillis());
+        later(world.stepClock(world.nodes().get(0), random.nextBoolean() ? millis : -millis));
     }
 
     private void later(Runnable end) {

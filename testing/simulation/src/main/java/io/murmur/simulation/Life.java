@@ -5,6 +5,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -27,16 +28,20 @@ final class Life {
     private final SimulatedThread log;
     private final RandomGenerator random;
     private final Clock clock;
+    private final long startNanos;
+    private long clockStepMillis;
     private boolean over;
     private @Nullable SimulatedProcess process;
 
     Life(World world, Machine machine) {
         this.world = world;
         this.machine = machine;
+        this.startNanos = world.nowNanos();
         this.random = world.stream(machine.random());
         WorldSettings settings = world.settings();
         this.calendar = new LifeCalendar(world.agenda());
-        this.clock = new SimulatedClock(world.agenda(), () -> machine.skewMillis(), random.nextLong(1L << 40));
+        this.clock = new SimulatedClock(
+                world.agenda(), () -> machine.skewMillis() + clockStepMillis, random.nextLong(1L << 40));
         this.shards = Stream.generate(this::loop).limit(MAX_SHARDS).toList();
         this.control = loop();
         this.log = new SimulatedThread(
@@ -127,6 +132,15 @@ final class Life {
                 task.accept(process);
             }
         });
+    }
+
+    Duration uptime() {
+        return Duration.ofNanos(world.nowNanos() - startNanos);
+    }
+
+    /** Sets an error of the wall clock, in addition to the machine's skew, that ends with this process. */
+    void stepClock(long millis) {
+        clockStepMillis = millis;
     }
 
     void stall(long nanos) {

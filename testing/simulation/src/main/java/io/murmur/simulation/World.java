@@ -329,6 +329,21 @@ public final class World {
         machine(id).skew(millis);
     }
 
+    /**
+     * Steps the wall clock of a node that has run for long enough to have compared it with its peers. The result undoes
+     * the step, and so does the end of the process.
+     */
+    Runnable stepClock(NodeId id, long millis) {
+        Life life = machine(id).life();
+        if (life == null || nodes().size() == 1 || life.uptime().toSeconds() < 10) {
+            return () -> {};
+        }
+        counts.add("clock steps");
+        note(machine(id).port().name(), "clock steps by " + millis + " ms");
+        life.stepClock(millis);
+        return () -> life.stepClock(0);
+    }
+
     /** Makes a node's tasks take so many times as long; 1 is normal. */
     public void slowDown(NodeId id, int factor) {
         note(machine(id).port().name(), "shard is " + factor + " times as slow");

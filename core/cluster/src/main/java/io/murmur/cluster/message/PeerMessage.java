@@ -14,5 +14,6 @@ public sealed interface PeerMessage extends Message
                 SyncReply,
                 RingMessage,
                 GossipMessage,
+                ClockMessage,
                 TrackingMessage,
                 PubSubMessage {}

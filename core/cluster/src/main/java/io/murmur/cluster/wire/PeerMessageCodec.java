@@ -1,5 +1,6 @@
 package io.murmur.cluster.wire;
 
+import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.GossipMessage;
@@ -52,6 +53,8 @@ public final class PeerMessageCodec extends MessageCodec {
             GossipCodec.write(out, m);
         } else if (message instanceof PubSubMessage m) {
             PubSubCodec.write(out, m);
+        } else if (message instanceof ClockMessage m) {
+            ClockCodec.write(out, m);
         } else if (message instanceof TrackingMessage m) {
             TrackingCodec.write(out, m);
         } else {
@@ -75,6 +78,9 @@ public final class PeerMessageCodec extends MessageCodec {
         }
         if (TrackingCodec.isType(type)) {
             return TrackingCodec.read(type, in);
+        }
+        if (ClockCodec.isType(type)) {
+            return ClockCodec.read(type, in);
         }
         if (GossipCodec.isType(type)) {
             return GossipCodec.read(type, in);

@@ -97,6 +97,7 @@ class MalformedFramesTest {
         body.writeVarint(0); // no caches
         body.writeVarint(0); // no fixed settings
         body.writeVarint(0); // the time
+        body.writeVarint(0); // its lead
         byte[] frame = Frames.framed(body.toByteArray());
 
         readOrRefuse(frame);

@@ -2,6 +2,7 @@ package io.murmur.cluster.wire;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
@@ -86,6 +87,13 @@ final class Messages {
         kinds.put(
                 PubSubMessage.Ack.class,
                 Combinators.combine(longs(), millis(), booleans()).as(PubSubMessage.Ack::new));
+        kinds.put(
+                ClockMessage.Probe.class,
+                Combinators.combine(longs(), booleans()).as(ClockMessage.Probe::new));
+        kinds.put(
+                ClockMessage.Reading.class,
+                Combinators.combine(longs(), longs(), longs(), longs(), booleans())
+                        .as(ClockMessage.Reading::new));
         kinds.put(
                 TrackingMessage.Track.class,
                 Combinators.combine(longs(), keys().map(Key::cache).list().ofMaxSize(3), booleans(), millis())
@@ -244,7 +252,7 @@ final class Messages {
                         .as(ClientReply.Many::new));
         kinds.put(
                 ClientReply.RingReply.class,
-                Combinators.combine(longs(), longs(), rings(), longs()).as(ClientReply.RingReply::new));
+                Combinators.combine(longs(), longs(), rings(), longs(), longs()).as(ClientReply.RingReply::new));
         kinds.put(
                 ClientReply.CachesReply.class,
                 Combinators.combine(longs(), longs(), caches().list().ofMaxSize(3))

@@ -148,6 +148,7 @@ final class ClientCodec {
             HeaderCodec.writeReply(out, RING_IS, m);
             RingCodec.writeRing(out, m.ring());
             out.writeVarint(m.wallMillis());
+            out.writeVarint(m.leadMillis());
         } else if (reply instanceof ClientReply.CachesReply m) {
             HeaderCodec.writeReply(out, CACHES, m);
             out.writeCount(m.caches().size(), MAX_LISTED);
@@ -267,7 +268,8 @@ final class ClientCodec {
                 }
                 yield new ClientReply.Many(id, epoch, List.copyOf(results));
             }
-            case RING_IS -> new ClientReply.RingReply(id, epoch, RingCodec.readRing(in), in.readVarint());
+            case RING_IS ->
+                new ClientReply.RingReply(id, epoch, RingCodec.readRing(in), in.readVarint(), in.readVarint());
             case CACHES ->
                 new ClientReply.CachesReply(id, epoch, FieldCodec.readList(in, MAX_LISTED, CacheSettingsCodec::read));
             default -> throw new MalformedException("not a reply: " + type);

@@ -70,7 +70,8 @@ public final class DashboardPages implements Pages {
         this.tick = tick;
         this.feed = new DashboardFeed(
                 new ClusterJson(node.configuration(), node.self()),
-                new RepairJson(node.self(), node.configuration().name(), node.clock()),
+                new RepairJson(
+                        node.self(), node.configuration().name(), node.engine().clock()),
                 node.self(),
                 node.caches());
     }

@@ -131,16 +131,17 @@ final class FeedEvents {
         }
     }
 
-    private static String line(Key key, Cell.@Nullable Live cell) {
+    private String line(Key key, Cell.@Nullable Live cell) {
+        long leadMillis = node.engine().clock().leadMillis();
         return cell == null
                 ? ChangeJson.removed(key.bytes())
                 : ChangeJson.put(
                         key.bytes(),
                         cell.value(),
-                        Instant.ofEpochMilli(cell.version().wallMillis()),
+                        Instant.ofEpochMilli(cell.version().wallMillis() - leadMillis),
                         Optional.of(cell.expiresAtMillis())
                                 .filter(millis -> millis != Cell.NEVER)
-                                .map(Instant::ofEpochMilli));
+                                .map(millis -> Instant.ofEpochMilli(millis - leadMillis)));
     }
 
     private static String event(String line) {

@@ -40,7 +40,8 @@ final class RepairPages implements Pages {
     RepairPages(NodeView node) {
         this.node = node;
         NodeConfiguration configuration = node.configuration();
-        this.json = new RepairJson(node.self(), configuration.name(), node.clock());
+        this.json =
+                new RepairJson(node.self(), configuration.name(), node.engine().clock());
         this.digests = new DigestsPage(node);
         this.repairs = new RequestedRepairs(node.self(), node.caches(), node.shards());
     }

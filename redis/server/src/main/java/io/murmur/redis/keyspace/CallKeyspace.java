@@ -84,6 +84,11 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
+    public long leadMillis() {
+        return cluster.leadMillis();
+    }
+
+    @Override
     public long wallMillis() {
         return cluster.wallMillis();
     }

@@ -69,6 +69,11 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
+    public long leadMillis() {
+        return clock.leadMillis();
+    }
+
+    @Override
     public long wallMillis() {
         return clock.wallMillis();
     }

@@ -142,4 +142,7 @@ public interface Keyspace {
 
     /** Now, in milliseconds since the Unix epoch: what {@link Cell.Live#expiresAtMillis} is compared with. */
     long wallMillis();
+
+    /** Returns how many milliseconds {@link #wallMillis} is ahead of the Unix times in commands and replies; usually 0. */
+    long leadMillis();
 }

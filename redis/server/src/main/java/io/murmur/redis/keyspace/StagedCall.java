@@ -102,7 +102,8 @@ final class StagedCall<R> {
     }
 
     private Changed<Outcome<R>> attempt(List<Key> all, List<Cell> found, long wallMillis, boolean isBeside) {
-        StagedKeyspace staged = new StagedKeyspace(all, found, wallMillis, isBeside, keyspace.notices());
+        StagedKeyspace staged =
+                new StagedKeyspace(all, found, wallMillis, keyspace.leadMillis(), isBeside, keyspace.notices());
         try {
             R answer = work.on(staged);
             List<Cell> states = staged.states();

@@ -83,6 +83,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final Set<Key> used = new HashSet<>();
     private final List<Runnable> afterwards = new ArrayList<>();
     private final long wallMillis;
+    private final long leadMillis;
     private final boolean isBeside;
     private @Nullable CommandRecorder commands;
 
@@ -91,9 +92,16 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      * @param isBeside whether no shard waits for the work
      * @param notices tells what has become of the keys, once it has
      */
-    StagedKeyspace(List<Key> keys, List<Cell> current, long wallMillis, boolean isBeside, KeyNotices notices) {
+    StagedKeyspace(
+            List<Key> keys,
+            List<Cell> current,
+            long wallMillis,
+            long leadMillis,
+            boolean isBeside,
+            KeyNotices notices) {
         this.notices = notices;
         this.wallMillis = wallMillis;
+        this.leadMillis = leadMillis;
         this.isBeside = isBeside;
         for (int place = 0; place < keys.size(); place++) {
             states.put(keys.get(place), current.get(place));
@@ -300,6 +308,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public int lastListedWith(int slot) {
         return slot;
+    }
+
+    @Override
+    public long leadMillis() {
+        return leadMillis;
     }
 
     @Override

@@ -55,6 +55,11 @@ public final class HeldKeyspace implements Keyspace {
     }
 
     @Override
+    public long leadMillis() {
+        return 0;
+    }
+
+    @Override
     public long wallMillis() {
         return wallMillis;
     }
@@ -157,7 +162,7 @@ public final class HeldKeyspace implements Keyspace {
             List<Cell> found = new ArrayList<>();
             all.forEach(key -> found.add(Cell.valueOrTombstone(held(key.bytes()), wallMillis)));
             StagedKeyspace staged =
-                    new StagedKeyspace(List.copyOf(all), found, wallMillis, true, new KeyNotices(said -> {}));
+                    new StagedKeyspace(List.copyOf(all), found, wallMillis, 0, true, new KeyNotices(said -> {}));
             try {
                 answer = work.on(staged);
                 isDone = true;

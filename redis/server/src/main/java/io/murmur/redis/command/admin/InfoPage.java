@@ -138,7 +138,7 @@ public final class InfoPage {
         lines.put("process_id", ProcessHandle.current().pid());
         lines.put("run_id", RedisTopology.id(facts.profile().id()));
         lines.put("tcp_port", facts.respPort());
-        lines.put("server_time_usec", facts.clock().wallMillis() * 1000);
+        lines.put("server_time_usec", facts.clock().unixMillis() * 1000);
         lines.put("uptime_in_seconds", uptime);
         lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));
         lines.put("executable", ProcessHandle.current().info().command().orElse(""));

@@ -140,7 +140,7 @@ public final class ServerCommands implements CommandGroup {
     }
 
     private void time(CommandCall call) {
-        long millis = facts.clock().wallMillis();
+        long millis = facts.clock().unixMillis();
         call.answer(new Reply.Items(List.of(
                 ServerWords.bulk(Long.toString(millis / 1000)),
                 ServerWords.bulk(Long.toString(millis % 1000 * 1000)))));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -32,7 +33,7 @@ final class BoundedIncrement {
     private BoundedIncrement() {}
 
     /** @throws CommandRefusal when the options behind the key are none, or exclude one another */
-    static BoundedIncrement of(CommandRequest request, long nowMillis) {
+    static BoundedIncrement of(CommandRequest request, Keyspace keyspace) {
         BoundedIncrement it = new BoundedIncrement();
         int amount = 0;
         int lowest = 0;
@@ -57,7 +58,7 @@ final class BoundedIncrement {
             } else if (request.is(at, "PERSIST") && !it.onlyWithoutExpiry && it.lifetime == null) {
                 it.persists = true;
             } else if (expiry != null && hasNext && !it.persists && it.lifetime == null) {
-                it.lifetime = expiry.toWrite(request, ++at, nowMillis);
+                it.lifetime = expiry.toWrite(request, ++at, keyspace);
             } else {
                 throw CommandRefusal.syntax();
             }

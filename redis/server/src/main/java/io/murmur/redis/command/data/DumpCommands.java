@@ -2,7 +2,6 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
-import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
@@ -126,7 +125,7 @@ public final class DumpCommands implements CommandGroup {
     }
 
     /** Returns what puts the value in its place. What is wrong with it is told only if the place is free, as in Redis. */
-    private static ChangeFunction<Reply> replacement(CommandCall call, Options options) {
+    private ChangeFunction<Reply> replacement(CommandCall call, Options options) {
         try {
             CommandRequest request = call.request();
             long millis = request.integer(2);
@@ -134,7 +133,7 @@ public final class DumpCommands implements CommandGroup {
             DumpedValue dumped = DumpedValue.of(DumpPayload.read(request.word(3), MOST_BYTES));
             Lifetime lifetime = millis == 0
                     ? Lifetime.of(call.cache())
-                    : options.isAbsolute ? new Lifetime.At(Math.min(millis, Cell.NEVER - 1)) : new Lifetime.In(millis);
+                    : options.isAbsolute ? Lifetime.atUnixTime(millis, keyspace.leadMillis()) : new Lifetime.In(millis);
             return (current, now) -> {
                 long expiresAt = Math.min(lifetime.expiresAtMillis(null, now), dumped.lastExpiresAtMillis());
                 return StringChanges.put(dumped.value(), expiresAt, now, Reply.OK);

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.model.Cell;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 
@@ -26,12 +26,12 @@ record Expiry(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandRefusal when the number is none, or not above 0, or so great that there is no such time
      */
-    Lifetime toWrite(CommandRequest request, int place, long nowMillis) {
+    Lifetime toWrite(CommandRequest request, int place, Keyspace keyspace) {
         long number = request.integer(place);
         if (number <= 0) {
             throw invalid(request);
         }
-        return lifetime(request, number, nowMillis);
+        return lifetime(request, number, keyspace);
     }
 
     /**
@@ -39,8 +39,8 @@ record Expiry(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandRefusal when the number is none, or so great that there is no such time
      */
-    Lifetime toExpire(CommandRequest request, int place, long nowMillis) {
-        return lifetime(request, request.integer(place), nowMillis);
+    Lifetime toExpire(CommandRequest request, int place, Keyspace keyspace) {
+        return lifetime(request, request.integer(place), keyspace);
     }
 
     /**
@@ -48,26 +48,26 @@ record Expiry(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandRefusal when the number is none, or below 0, or too great
      */
-    long ofPart(CommandRequest request, int place, long nowMillis) {
+    long ofPart(CommandRequest request, int place, Keyspace keyspace) {
         if (request.integer(place) < 0) {
             throw new CommandRefusal("ERR invalid expire time, must be >= 0");
         }
-        long millis = toExpire(request, place, nowMillis).expiresAtMillis(null, nowMillis);
+        long millis = toExpire(request, place, keyspace).expiresAtMillis(null, keyspace.wallMillis());
         if (millis >= END_OF_PARTS) {
             throw invalid(request);
         }
         return millis;
     }
 
-    private Lifetime lifetime(CommandRequest request, long number, long nowMillis) {
+    private Lifetime lifetime(CommandRequest request, long number, Keyspace keyspace) {
         if (seconds && (number > Long.MAX_VALUE / 1000 || number < Long.MIN_VALUE / 1000)) {
             throw invalid(request);
         }
         long millis = seconds ? number * 1000 : number;
         if (absolute) {
-            return new Lifetime.At(Math.min(millis, Cell.NEVER - 1));
+            return Lifetime.atUnixTime(millis, keyspace.leadMillis());
         }
-        if (millis > Long.MAX_VALUE - nowMillis) {
+        if (millis > Long.MAX_VALUE - keyspace.wallMillis()) {
             throw invalid(request);
         }
         return new Lifetime.In(millis);

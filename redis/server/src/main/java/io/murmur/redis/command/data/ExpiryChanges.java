@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
 import io.murmur.model.TaggedValue;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.value.HashFields;
 import io.murmur.redis.value.MemberSet;
@@ -80,20 +81,21 @@ final class ExpiryChanges {
         AT_MILLI;
 
         /** @param at when it expires; null when it is not there */
-        Reply of(@Nullable Long at, long nowMillis) {
+        Reply of(@Nullable Long at, Keyspace keyspace) {
             if (at == null) {
                 return Reply.number(-2);
             }
             if (at == Cell.NEVER) {
                 return Reply.number(-1);
             }
-            long left = Math.max(0, at - nowMillis);
+            long left = Math.max(0, at - keyspace.wallMillis());
+            long unixMillis = at - keyspace.leadMillis();
             return Reply.number(
                     switch (this) {
                         case SECONDS_LEFT -> (left + 500) / 1000;
                         case MILLIS_LEFT -> left;
-                        case AT_SECOND -> at / 1000 + (at % 1000 + 500) / 1000;
-                        case AT_MILLI -> at;
+                        case AT_SECOND -> unixMillis / 1000 + (unixMillis % 1000 + 500) / 1000;
+                        case AT_MILLI -> unixMillis;
                     });
         }
     }

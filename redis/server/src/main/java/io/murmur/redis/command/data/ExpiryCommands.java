@@ -58,7 +58,7 @@ public final class ExpiryCommands implements CommandGroup {
     private void expire(CommandCall call, Expiry expiry) {
         CommandRequest request = call.request();
         Set<Condition> conditions = conditions(request);
-        Lifetime lifetime = expiry.toExpire(request, 2, keyspace.wallMillis());
+        Lifetime lifetime = expiry.toExpire(request, 2, keyspace);
         keyspace.change(call, request.word(1), ExpiryChanges.expire(lifetime, conditions), call::answer);
     }
 
@@ -97,6 +97,6 @@ public final class ExpiryCommands implements CommandGroup {
         keyspace.get(
                 call,
                 call.request().word(1),
-                found -> call.answer(form.of(found == null ? null : found.expiresAtMillis(), keyspace.wallMillis())));
+                found -> call.answer(form.of(found == null ? null : found.expiresAtMillis(), keyspace)));
     }
 }

@@ -68,7 +68,7 @@ public final class FieldExpiryCommands implements CommandGroup {
         List<byte[]> names = PartNames.FIELDS.toTheEnd(request, place, 1);
         SetOptions options = SetOptions.ofReading(request, 2, place);
         long now = keyspace.wallMillis();
-        Lifetime said = options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(request, now);
+        Lifetime said = options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(request, keyspace);
         hashes.change(
                 call,
                 hash -> each(names, name -> {
@@ -81,7 +81,7 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     private void setAndExpire(CommandCall call) {
-        PartOptions options = new PartOptions(call.request(), PartNames.FIELDS, 2, keyspace.wallMillis());
+        PartOptions options = new PartOptions(call.request(), PartNames.FIELDS, 2, keyspace);
         List<byte[]> pairs = options.named();
         List<Word> names = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {

@@ -21,6 +21,11 @@ sealed interface Lifetime {
         return timeToLive == null ? new At(Cell.NEVER) : new In(timeToLive.toMillis());
     }
 
+    /** Returns the lifetime that ends at a time given by a client, converted to cluster time. */
+    static Lifetime atUnixTime(long millis, long leadMillis) {
+        return new At(Math.min(millis, Cell.NEVER - 1 - leadMillis) + leadMillis);
+    }
+
     /** At this time, whenever it is written; {@link Cell#NEVER} for never. */
     record At(long millis) implements Lifetime {
         @Override

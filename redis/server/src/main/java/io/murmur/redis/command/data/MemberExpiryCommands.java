@@ -43,7 +43,7 @@ public final class MemberExpiryCommands implements CommandGroup {
     }
 
     private void add(CommandCall call) {
-        PartOptions options = new PartOptions(call.request(), PartNames.MEMBERS, 1, keyspace.wallMillis());
+        PartOptions options = new PartOptions(call.request(), PartNames.MEMBERS, 1, keyspace);
         List<Word> members = options.named().stream().map(Word::new).toList();
         sets.change(call, set -> {
             if (!options.areMetBy(set, members)) {

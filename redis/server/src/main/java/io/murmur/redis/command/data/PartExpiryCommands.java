@@ -75,7 +75,7 @@ final class PartExpiryCommands<C extends TimedParts<?>> {
 
     private void expire(CommandCall call, Expiry expiry) {
         CommandRequest request = call.request();
-        long next = expiry.ofPart(request, 2, keyspace.wallMillis());
+        long next = expiry.ofPart(request, 2, keyspace);
         @Nullable Condition[] condition = {null};
         String noCount = "ERR Parameter `num" + names.name().charAt(0)
                 + names.name().substring(1).toLowerCase(Locale.ROOT) + "` should be greater than 0";
@@ -118,9 +118,7 @@ final class PartExpiryCommands<C extends TimedParts<?>> {
 
     private void tell(CommandCall call, Form form) {
         List<byte[]> named = names.toTheEnd(call.request(), 2, 1);
-        collections.read(
-                call,
-                collection -> each(named, name -> form.of(collection.expiresAtMillis(name), keyspace.wallMillis())));
+        collections.read(call, collection -> each(named, name -> form.of(collection.expiresAtMillis(name), keyspace)));
     }
 
     private void persist(CommandCall call) {

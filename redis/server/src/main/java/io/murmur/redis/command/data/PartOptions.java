@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import io.murmur.model.Cell;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.value.TimedParts;
@@ -14,7 +15,7 @@ final class PartOptions {
     private static final List<Expiry> EXPIRIES = List.of(Expiry.EX, Expiry.PX, Expiry.EXAT, Expiry.PXAT);
 
     private final CommandRequest request;
-    private final long nowMillis;
+    private final Keyspace keyspace;
     private final String ifAbsent;
     private final String ifPresent;
     private final List<byte[]> named;
@@ -28,9 +29,9 @@ final class PartOptions {
      * @param words as of {@link PartNames#among}
      * @throws CommandRefusal when something is said wrongly
      */
-    PartOptions(CommandRequest request, PartNames names, int words, long nowMillis) {
+    PartOptions(CommandRequest request, PartNames names, int words, Keyspace keyspace) {
         this.request = request;
-        this.nowMillis = nowMillis;
+        this.keyspace = keyspace;
         String letter = names.name().substring(0, 1);
         this.ifAbsent = letter + "NX";
         this.ifPresent = letter + "XX";
@@ -58,7 +59,7 @@ final class PartOptions {
                 if (place + 1 == request.size()) {
                     throw new CommandRefusal("ERR missing expire time");
                 }
-                expiresAtMillis = expiry.ofPart(request, place + 1, nowMillis);
+                expiresAtMillis = expiry.ofPart(request, place + 1, keyspace);
                 return place + 1;
             }
         }
@@ -95,7 +96,7 @@ final class PartOptions {
 
     /** Returns whether what is written has expired already: then it is removed instead. */
     boolean hasExpired() {
-        return expiresAtMillis <= nowMillis;
+        return expiresAtMillis <= keyspace.wallMillis();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
@@ -108,8 +109,8 @@ final class SetOptions {
 
     /** When what is written expires; null when nothing is said of it. */
     @Nullable
-    Lifetime lifetime(CommandRequest request, long nowMillis) {
-        return expiry == null ? null : expiry.toWrite(request, place, nowMillis);
+    Lifetime lifetime(CommandRequest request, Keyspace keyspace) {
+        return expiry == null ? null : expiry.toWrite(request, place, keyspace);
     }
 
     Condition condition() {

@@ -208,7 +208,7 @@ public final class StringCommands implements CommandGroup {
         if (options.tellsFormer()) {
             requireRead(call);
         }
-        Lifetime said = options.lifetime(request, keyspace.wallMillis());
+        Lifetime said = options.lifetime(request, keyspace);
         Lifetime lifetime = said == null ? fresh(call) : said;
         if (options.keepsExpiry()) {
             change(call, set(value, new Lifetime.Kept(lifetime), options));
@@ -253,7 +253,7 @@ public final class StringCommands implements CommandGroup {
 
     private Command.Handler setFor(Expiry expiry) {
         return call -> {
-            Lifetime lifetime = expiry.toWrite(call.request(), 2, keyspace.wallMillis());
+            Lifetime lifetime = expiry.toWrite(call.request(), 2, keyspace);
             write(call, value(call.request().word(3)), lifetime);
         };
     }
@@ -265,9 +265,7 @@ public final class StringCommands implements CommandGroup {
     private void getAndExpire(CommandCall call) {
         SetOptions options =
                 SetOptions.ofReading(call.request(), 2, call.request().size());
-        Lifetime said = options.persists()
-                ? new Lifetime.At(Cell.NEVER)
-                : options.lifetime(call.request(), keyspace.wallMillis());
+        Lifetime said = options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
         if (said != null) {
             change(call, StringChanges.getAndExpire(said));
         } else {
@@ -480,7 +478,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void incrementWithinBounds(CommandCall call) {
-        BoundedIncrement increment = BoundedIncrement.of(call.request(), keyspace.wallMillis());
+        BoundedIncrement increment = BoundedIncrement.of(call.request(), keyspace);
         keyspace.change(call, call.request().word(1), increment.change(Lifetime.of(call.cache())), call::answer);
     }
 
@@ -495,7 +493,7 @@ public final class StringCommands implements CommandGroup {
         }
         int end = (int) count * 2 + 2;
         SetOptions options = SetOptions.ofMany(request, end, request.size());
-        Lifetime said = options.lifetime(request, keyspace.wallMillis());
+        Lifetime said = options.lifetime(request, keyspace);
         Lifetime fresh = said == null ? Lifetime.of(call.cache()) : said;
         Lifetime lifetime = options.keepsExpiry() ? new Lifetime.Kept(fresh) : fresh;
         List<byte[]> keys = new ArrayList<>();

@@ -1,0 +1,25 @@
+package io.murmur.cluster.message;
+
+/** A message with which nodes compare their clocks. */
+public sealed interface ClockMessage extends PeerMessage {
+
+    /**
+     * Requests a {@link Reading}.
+     *
+     * @param id the sender's monotonic time in nanoseconds, from which it later computes the round-trip time
+     * @param hasChanged whether the sender's clock has changed, so that the receiver should probe it in turn
+     */
+    record Probe(long id, boolean hasChanged) implements ClockMessage {}
+
+    /**
+     * Answers the {@link Probe} with the same id.
+     *
+     * @param systemMillis the sender's system clock, since the Unix epoch
+     * @param offsetMillis what the sender adds to its system clock to get the cluster time
+     * @param highWaterMillis the time of the sender's greatest version, promise or purge boundary
+     * @param isSynchronized whether the sender's system clock has been confirmed, and has not stepped or been outvoted
+     *     since
+     */
+    record Reading(long id, long systemMillis, long offsetMillis, long highWaterMillis, boolean isSynchronized)
+            implements ClockMessage {}
+}

@@ -1,0 +1,94 @@
+package io.murmur.quorum.call;
+
+import io.murmur.cluster.ClockStatus;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Member;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** Delays or rejects requests according to the node's {@link ClockStatus}. Use it only on the shard's thread. */
+public final class ClockGate {
+
+    private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
+    private final Queue<Runnable> delayed = new ArrayDeque<>();
+    private ClockStatus status = ClockStatus.TRUSTED;
+
+    ClockGate(QuorumEnvironment environment, QuorumSettings settings) {
+        this.environment = environment;
+        this.settings = settings;
+    }
+
+    /** Switches to a new status, and starts the delayed requests in their order of arrival. */
+    public void update(ClockStatus next) {
+        status = next;
+        while (!isStarting() && !delayed.isEmpty()) {
+            delayed.remove().run();
+        }
+    }
+
+    /** Returns whether the first comparison of clocks is still in progress. */
+    public boolean isStarting() {
+        return status.state() == ClockStatus.State.STARTING;
+    }
+
+    /** Returns whether a new request must be passed to {@link #delay}. */
+    public boolean mustDelay() {
+        return isStarting() && delayed.size() < settings.maxPending();
+    }
+
+    /** Runs {@code request} after the first comparison of clocks. */
+    public void delay(Runnable request) {
+        delayed.add(request);
+    }
+
+    /** Returns the number of delayed requests. */
+    public int delayedRequests() {
+        return delayed.size();
+    }
+
+    /** Returns whether the clock has not been compared with a peer's yet, but is about to be. */
+    public boolean isAwaitingComparison() {
+        return isStarting()
+                || (status.state() == ClockStatus.State.UNCHECKED
+                        && environment.ring().current().members().stream()
+                                .map(Member::id)
+                                .anyMatch(id -> !id.equals(environment.self())
+                                        && environment.liveness().isAlive(id)));
+    }
+
+    /** Returns why a read must be rejected, or null if it may start. */
+    public @Nullable Failure readRefusal() {
+        return switch (status.state()) {
+            case TRUSTED, OUTVOTED -> null;
+            case DISPUTED -> drift();
+            case STARTING, UNCHECKED -> isAwaitingComparison() ? new Failure.Unavailable(0, 1) : null;
+        };
+    }
+
+    /** Returns why a write must be rejected, or null if it may start. Call it before issuing or observing a version. */
+    public @Nullable Failure writeRefusal(Level level, ReplicaPlan plan) {
+        return switch (status.state()) {
+            case TRUSTED -> null;
+            case OUTVOTED, DISPUTED -> drift();
+            case STARTING, UNCHECKED -> {
+                // A write that needs a peer would fail anyway, but its version would raise the high-water mark.
+                int self = plan.self() < 0 ? 0 : 1 << plan.self();
+                yield level.equals(Level.ANY) || plan.requirement(level).isMetBy(self, plan)
+                        ? readRefusal()
+                        : new Failure.Unavailable(
+                                Integer.bitCount(self), plan.requirement(level).required(self, plan));
+            }
+        };
+    }
+
+    private Failure drift() {
+        return new Failure.ClockDrift(
+                Math.abs(status.aheadMillis()) - settings.maxClockDrift().toMillis(), Failure.Effect.NONE);
+    }
+}
