@@ -275,8 +275,8 @@ public final class Cache<K, V> {
      * and its answer (they are linearizable), with a majority of the key's owners. So does a read at {@link Level#SERIAL}, which is the only
      * level they take; any other, and a sloppy quorum, is a bad request. Each takes effect once, though it may be sent several times.
      *
-     * <p>Values are compared as the bytes that the codec makes of them, so of a codec that has several encodings for equal values, as JSON of
-     * a set, not all are found equal.
+     * <p>An expected value matches if it has the stored bytes, or if it equals the stored value and both have the same
+     * {@linkplain Codec#canonical canonical} bytes. The second case takes a second request, with a timeout of its own.
      */
     public CompletableFuture<Change<V>> putIfAbsent(K key, V value, CallOptions options) {
         return new PutIfAbsentCall(key, value, options).begin();
@@ -370,11 +370,12 @@ public final class Cache<K, V> {
      * Object, CallOptions)}. Both values together have at most {@link #PAIR_BYTES} bytes.
      */
     public CompletableFuture<Change<V>> compareAndSet(K key, V expected, V value, CallOptions options) {
-        return change(
+        return changeIfEqual(
                 "compareAndSet",
                 key,
-                () -> {
-                    byte[] before = codec.value(expected);
+                expected,
+                null,
+                before -> {
                     byte[] after = codec.value(value);
                     if (before.length + after.length > PAIR_BYTES) {
                         throw CacheCodec.badRequest(
@@ -384,8 +385,7 @@ public final class Cache<K, V> {
                     }
                     return new AtomicOperation.CompareAndSet(before, after, options.timeToLiveMillis());
                 },
-                options,
-                codec::change);
+                options);
     }
 
     public CompletableFuture<Change<V>> remove(K key, V expected) {
@@ -397,12 +397,48 @@ public final class Cache<K, V> {
      * Object, CallOptions)}.
      */
     public CompletableFuture<Change<V>> remove(K key, V expected, CallOptions options) {
-        return change(
-                "remove",
-                key,
-                () -> new AtomicOperation.CompareAndRemove(codec.value(expected)),
-                options,
-                codec::change);
+        return changeIfEqual("remove", key, expected, null, AtomicOperation.CompareAndRemove::new, options);
+    }
+
+    /**
+     * Runs a conditional operation. Nodes compare bytes, so it is retried if it finds the expected value in another
+     * encoding.
+     *
+     * @param stored the encoding that the previous attempt found; null in the first attempt
+     */
+    private CompletableFuture<Change<V>> changeIfEqual(
+            String operation,
+            K key,
+            V expected,
+            byte @Nullable [] stored,
+            Function<byte[], AtomicOperation> expecting,
+            CallOptions options) {
+        Wanted<CompletableFuture<Change<V>>> retryIfEquivalent = (result, trace) -> {
+            Change<V> change = codec.change(result, trace);
+            return !change.applied()
+                            && change.found()
+                                    .filter(found -> codec.isEquivalent(found, expected))
+                                    .isPresent()
+                    ? changeIfEqual(
+                            operation, key, expected, CacheCodec.changed(result).value(), expecting, options)
+                    : CompletableFuture.completedFuture(change);
+        };
+        CompletableFuture<Change<V>> answer = new CompletableFuture<>();
+        change(
+                        operation,
+                        key,
+                        () -> expecting.apply(stored == null ? codec.value(expected) : stored),
+                        options,
+                        retryIfEquivalent)
+                .thenCompose(next -> next)
+                .whenComplete((change, wrappedFailure) -> {
+                    if (wrappedFailure == null) {
+                        answer.complete(change);
+                    } else {
+                        answer.completeExceptionally(wrappedFailure.getCause());
+                    }
+                });
+        return answer;
     }
 
     public CompletableFuture<Optional<V>> getAndPut(K key, V value) {

@@ -10,6 +10,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.Failure.Effect;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,6 +76,18 @@ final class CacheCodec<K, V> {
                     "a value has at most " + Limits.VALUE_CEILING_BYTES + " bytes, this one has " + bytes.length, null);
         }
         return bytes;
+    }
+
+    /** Returns whether two values are equal, and their bytes can differ only in ways that the canonical codec removes. */
+    boolean isEquivalent(V one, V other) {
+        Codec<V> canonical = values.canonical();
+        try {
+            return !canonical.equals(values)
+                    && Objects.deepEquals(one, other)
+                    && Arrays.equals(canonical.encode(one), canonical.encode(other));
+        } catch (IllegalArgumentException noCanonicalForm) {
+            return false;
+        }
     }
 
     static MurmurException badRequest(String detail, @Nullable RuntimeException cause) {

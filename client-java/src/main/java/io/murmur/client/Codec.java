@@ -1,14 +1,11 @@
 package io.murmur.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /**
- * Keys or values to bytes and back. Callable from any thread. Equal keys must give equal bytes.
+ * Keys or values to bytes and back. Implementations must be thread-safe.
  *
  * @param <T> what the application sees
  */
@@ -18,6 +15,19 @@ public interface Codec<T> {
 
     /** Throws an unchecked exception when the bytes are not what {@link #encode} gives. */
     T decode(byte[] bytes);
+
+    /**
+     * Returns the variant of this codec that gives equal objects equal bytes in every JVM. {@link MurmurClient#cache}
+     * uses it for keys. The default is this codec itself.
+     *
+     * <p>The variants of {@link #json} and {@link #serialized} sort sets and maps. The latter throws an
+     * {@link IllegalArgumentException} for an object that has no canonical form, such as one with a serialized field
+     * that {@code equals} ignores. Neither detects an {@code equals} that compares a field loosely, for example
+     * ignoring case.
+     */
+    default Codec<T> canonical() {
+        return this;
+    }
 
     /** Bytes as they are; the array is not copied and must not be changed afterwards. */
     static Codec<byte[]> bytes() {
@@ -46,21 +56,7 @@ public interface Codec<T> {
 
     /** JSON of a type, by your own mapper. */
     static <T> Codec<T> json(Class<T> type, ObjectMapper mapper) {
-        return of(
-                value -> {
-                    try {
-                        return mapper.writeValueAsBytes(value);
-                    } catch (JsonProcessingException e) {
-                        throw new IllegalArgumentException("not expressible in JSON: " + e.getOriginalMessage(), e);
-                    }
-                },
-                bytes -> {
-                    try {
-                        return mapper.readValue(bytes, type);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException("not the JSON of a " + type.getSimpleName(), e);
-                    }
-                });
+        return new JsonCodec<>(type, mapper);
     }
 
     /**
@@ -69,12 +65,7 @@ public interface Codec<T> {
      * @param classes where the classes of values are found
      */
     static <T> Codec<T> serialized(ClassLoader classes) {
-        return new ObjectCodec<>(classes, false);
-    }
-
-    /** As {@link #serialized}, for keys: those whose parts are equal have equal bytes. Not for sets and maps, whose order may differ. */
-    static <T> Codec<T> serializedKeys(ClassLoader classes) {
-        return new ObjectCodec<>(classes, true);
+        return new ObjectCodec<>(classes);
     }
 
     static <T> Codec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {

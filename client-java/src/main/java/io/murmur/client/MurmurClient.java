@@ -79,7 +79,7 @@ public final class MurmurClient implements AutoCloseable {
      * @throws IllegalArgumentException when no cache can have this name
      */
     public <K, V> Cache<K, V> cache(String name, Codec<K> keys, Codec<V> values) {
-        return new Cache<>(checkedName(name), keys, values, router, clock, callTimeout);
+        return new Cache<>(checkedName(name), keys.canonical(), values, router, clock, callTimeout);
     }
 
     private static String checkedName(String name) {

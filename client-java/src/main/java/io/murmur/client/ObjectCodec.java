@@ -6,43 +6,26 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
-import java.util.Map;
 
 /** Codec by Java's serialization, with the classes of one class loader. The process' filter of serialized classes (JEP 290) holds here as well. */
 final class ObjectCodec<T> implements Codec<T> {
 
     private final ClassLoader classes;
-    private final boolean isOfKeys;
 
-    /** @param isOfKeys whether equal objects must give equal bytes */
-    ObjectCodec(ClassLoader classes, boolean isOfKeys) {
+    ObjectCodec(ClassLoader classes) {
         this.classes = classes;
-        this.isOfKeys = isOfKeys;
     }
 
-    /** Stream that writes equal parts of an object alike, be they one object or several: an object that comes again is only referred to. */
-    private static final class KeyStream extends ObjectOutputStream {
-        private final Map<Object, Object> written = new HashMap<>();
-
-        KeyStream(OutputStream to) throws IOException {
-            super(to);
-            enableReplaceObject(true);
-        }
-
-        @Override
-        protected Object replaceObject(Object part) {
-            Object first = written.putIfAbsent(part, part);
-            return first != null && first.getClass().equals(part.getClass()) ? first : part;
-        }
+    @Override
+    public Codec<T> canonical() {
+        return new ObjectKeyCodec<>(classes);
     }
 
     @Override
     public byte[] encode(T value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ObjectOutputStream out = isOfKeys ? new KeyStream(bytes) : new ObjectOutputStream(bytes)) {
+        try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(value);
         } catch (IOException e) {
             throw new UncheckedIOException("not serializable: " + e.getMessage(), e);

@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -102,6 +104,21 @@ class AtomicCallsTest {
         assertThat(cache.remove("k", "one").found()).contains("two");
         assertThat(cache.remove("k", "two").applied()).isTrue();
         assertThat(cache.get("k")).isEmpty();
+    }
+
+    @Test
+    void equalKeysAndExpectedValuesMatchInAnyEncoding() {
+        Codec<Object> codec = Codec.serialized(getClass().getClassLoader());
+        BlockingCache<Object, Object> objects =
+                client.cache("texts", codec, codec).blocking();
+        objects.put(new TreeSet<>(Set.of("k")), new TreeSet<>(Set.of(1, 2)));
+
+        assertThat(objects.compareAndSet(Set.of("k"), Set.of(1), "other").applied())
+                .isFalse();
+        assertThat(objects.compareAndSet(Set.of("k"), Set.of(1, 2), Set.of(3)).applied())
+                .isTrue();
+        assertThat(objects.remove(Set.of("k"), new TreeSet<>(Set.of(3))).applied())
+                .isTrue();
     }
 
     @Test

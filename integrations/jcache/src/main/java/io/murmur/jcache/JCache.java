@@ -65,7 +65,9 @@ final class JCache<K, V> implements Cache<K, V> {
         this.configuration = configuration instanceof CompleteConfiguration<K, V> complete
                 ? new MutableConfiguration<>(complete)
                 : new MutableConfiguration<K, V>().setTypes(configuration.getKeyType(), configuration.getValueType());
-        Codec<K> keys = codec(configuration.getKeyType(), Codec.serializedKeys(manager.getClassLoader()));
+        Codec<K> keys = codec(
+                configuration.getKeyType(),
+                Codec.<K>serialized(manager.getClassLoader()).canonical());
         Codec<V> values = codec(configuration.getValueType(), Codec.serialized(manager.getClassLoader()));
         this.entries = new StoredEntries<>(client, stored, keys, values);
         this.expiry =
@@ -251,7 +253,7 @@ final class JCache<K, V> implements Cache<K, V> {
             if (held == null) {
                 return EntryStep.keep(false);
             }
-            return held.value().equals(expected) ? EntryStep.put(value, true) : EntryStep.read(false);
+            return Objects.deepEquals(held.value(), expected) ? EntryStep.put(value, true) : EntryStep.read(false);
         });
         counters.found(isThere[0]);
         counters.putSince(start);
@@ -297,7 +299,7 @@ final class JCache<K, V> implements Cache<K, V> {
             if (held == null) {
                 return EntryStep.keep(false);
             }
-            return held.value().equals(expected) ? EntryStep.remove(true) : EntryStep.read(false);
+            return Objects.deepEquals(held.value(), expected) ? EntryStep.remove(true) : EntryStep.read(false);
         });
         counters.found(isThere[0]);
         counters.removeSince(start);

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -214,8 +216,20 @@ final class StoredEntries<K, V> {
         call(cache::clear);
     }
 
+    /** Skips a key that cannot be decoded, for example because its class has changed: no caller can ask for it. */
+    private Stream<K> readableKey(Key stored) {
+        try {
+            return Stream.of(key(stored));
+        } catch (RuntimeException e) {
+            LOG.debug("skipping an unreadable key of the cache '{}'", name, e);
+            return Stream.empty();
+        }
+    }
+
     Iterator<K> keys() {
-        Iterator<K> stored = cache.keys().iterator();
+        Iterator<K> stored = StreamSupport.stream(asStored.blocking().keys().spliterator(), false)
+                .flatMap(this::readableKey)
+                .iterator();
         return new Iterator<>() {
             @Override
             public boolean hasNext() {

@@ -3,6 +3,7 @@ package io.murmur.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -67,8 +68,19 @@ class SpringKeysTest {
     }
 
     @Test
-    void aMapOfTheApplicationsOwnIsMoreThanItsEntries() {
-        assertThat(bytes(new Query("a"))).isNotEqualTo(bytes(new Query("b")));
+    void rejectsAMapThatMayBeMoreThanItsEntries() {
+        assertThatThrownBy(() -> bytes(new Query("a")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("Query", "Map of java.util", "@Cacheable(key");
+    }
+
+    @Test
+    void anArgumentPassedTwiceIsTheSameKeyAsTwoEqualArguments() {
+        LocalDate day = LocalDate.of(2026, 1, 2);
+
+        assertThat(bytes(new SimpleKey(day, day)))
+                .isEqualTo(bytes(new SimpleKey(day, LocalDate.of(2026, 1, 2))))
+                .isEqualTo(bytes(new SimpleKey((Object[]) new LocalDate[] {day, day})));
     }
 
     private enum Size {

@@ -245,7 +245,7 @@ class ArchitectureTest {
                 .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.security..", "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
                                 "are not the client's codecs",
-                                type -> !type.getName().startsWith("io.murmur.client.Codec"))))
+                                type -> !type.getName().matches("io\\.murmur\\.client\\.(Json)?Codec.*"))))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.fasterxml.jackson..")
