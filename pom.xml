@@ -52,6 +52,7 @@
     <module>node</module>
     <module>integrations/test-support</module>
     <module>integrations/jcache</module>
+    <module>integrations/hibernate</module>
     <module>integrations/spring-boot-starter</module>
     <module>integrations/kafka-connect</module>
     <module>integrations/bom</module>
@@ -307,6 +308,11 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-jcache</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-hibernate</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** The caches of one cluster that this process uses by JCache. Its connection is made with the first of them. Safe from any thread. */
 final class JCacheManager implements CacheManager {
 
+    private static final int MAX_CALLER_FRAMES = 6;
+
     private final MurmurCachingProvider provider;
     private final URI uri;
     private final ClassLoader classLoader;
@@ -138,7 +140,19 @@ final class JCacheManager implements CacheManager {
     @SuppressWarnings({"unchecked", "NullAway"})
     public synchronized <K, V> Cache<K, V> getCache(String name) {
         requireOpen();
+        rejectHibernate();
         return (Cache<K, V>) caches.get(Objects.requireNonNull(name, "a cache has a name"));
+    }
+
+    /** Stops {@code hibernate-jcache} at startup. Its locks work within one JVM only, and its keys hold hash codes. */
+    private static void rejectHibernate() {
+        if (StackWalker.getInstance()
+                .walk(frames -> frames.limit(MAX_CALLER_FRAMES)
+                        .anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.cache.jcache.")))) {
+            throw new CacheException(
+                    "hibernate-jcache serves stale data when JVMs share a cache; add io.murmur:murmur-hibernate "
+                            + "and set hibernate.cache.region.factory_class=io.murmur.hibernate.MurmurRegionFactory");
+        }
     }
 
     @Override

@@ -264,6 +264,7 @@ class ArchitectureTest {
                         "io.murmur.client",
                         "io.murmur.node",
                         "io.murmur.jcache",
+                        "io.murmur.hibernate",
                         "io.murmur.spring",
                         "io.murmur.kafka",
                         "io.murmur.scenarios",

@@ -1,0 +1,119 @@
+package io.murmur.hibernate;
+
+import io.murmur.client.Cache;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import java.io.Serializable;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores entries, and validates them against their guards on every read. A failure is a miss. Thread-safe. */
+final class CachedEntries {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CachedEntries.class);
+
+    /** After a failed read the cache is bypassed for this long, so that not every load waits for a timeout. */
+    private static final long BYPASS_MILLIS = 5_000;
+
+    private static final long WARNING_INTERVAL_MILLIS = 60_000;
+
+    private final Cache<String, byte[]> cache;
+    private final Codec<Entry> codec;
+    private final Guards guards;
+    private final InstantSource clock;
+    private volatile long failedAtMillis;
+    private volatile long warnedAtMillis;
+
+    private record Entry(long timestamp, Object value) implements Serializable {}
+
+    /** The last change to a key's data, and the cached value if it was loaded after that change. */
+    private record Lookup(long changedAt, @Nullable Object value) {}
+
+    CachedEntries(MurmurClient client, String name, ClassLoader classes, Guards guards, InstantSource clock) {
+        this.cache = client.cache(name, Codec.string(), Codec.bytes());
+        this.codec = Codec.serialized(classes);
+        this.guards = guards;
+        this.clock = clock;
+    }
+
+    /** Creates the guard of a group ahead of time, so that the first transaction can already store entries. */
+    void prepare(String group) {
+        read(() -> guards.changedAt(group, null), Guard.LOCKED);
+    }
+
+    /** Returns a value that is current and has not changed since {@code timestamp}, or null. */
+    @Nullable
+    Object get(EntryKey key, long timestamp) {
+        Lookup found = lookup(key);
+        return found.changedAt() < timestamp ? found.value() : null;
+    }
+
+    /** Stores a loaded value unless it is already outdated, and returns whether it did. */
+    boolean put(EntryKey key, Object value, SessionLocks session, boolean isOnlyIfAbsent) {
+        if (!session.mayStore()) {
+            return false;
+        }
+        Lookup found = lookup(key);
+        if (found.changedAt() >= session.getCachingTimestamp() || (isOnlyIfAbsent && found.value() != null)) {
+            return false;
+        }
+        try {
+            // A commit may come between the lookup and this write. Its stamp then invalidates the entry.
+            cache.blocking().put(key.name(), codec.encode(new Entry(session.getCachingTimestamp(), value)));
+            return true;
+        } catch (RuntimeException e) {
+            warn("cannot store an entry of " + key.group(), e);
+            return false;
+        }
+    }
+
+    /** Returns the stamp of a guard, or {@link Guard#LOCKED} if it is locked or cannot be read. */
+    long changedAt(String guard) {
+        return read(() -> guards.changedAt(guard), Guard.LOCKED);
+    }
+
+    private Lookup lookup(EntryKey key) {
+        return read(
+                () -> {
+                    CompletableFuture<Optional<byte[]>> stored = cache.get(key.name());
+                    long changedAt = guards.changedAt(key.group(), key.row());
+                    Entry entry = stored.join().map(bytes -> decode(key, bytes)).orElse(null);
+                    return new Lookup(changedAt, entry != null && changedAt < entry.timestamp() ? entry.value() : null);
+                },
+                new Lookup(Guard.LOCKED, null));
+    }
+
+    private @Nullable Entry decode(EntryKey key, byte[] bytes) {
+        try {
+            return codec.decode(bytes);
+        } catch (RuntimeException e) {
+            warn("cannot deserialize an entry of " + key.group(), e);
+            return null;
+        }
+    }
+
+    private <T> T read(Supplier<T> read, T fallback) {
+        if (Math.abs(clock.millis() - failedAtMillis) < BYPASS_MILLIS) {
+            return fallback;
+        }
+        try {
+            return read.get();
+        } catch (RuntimeException e) {
+            failedAtMillis = clock.millis();
+            warn("cannot read from Murmur", e);
+            return fallback;
+        }
+    }
+
+    private void warn(String problem, RuntimeException cause) {
+        if (Math.abs(clock.millis() - warnedAtMillis) >= WARNING_INTERVAL_MILLIS) {
+            warnedAtMillis = clock.millis();
+            LOG.warn("{}; using the database instead: {}", problem, cause.toString());
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.murmur.hibernate;
+
+import io.murmur.client.BlockingCache;
+import io.murmur.client.Cache;
+import io.murmur.client.CallOptions;
+import io.murmur.client.Change;
+import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.hibernate.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and changes the guards in the cluster, and the counter that stamps them. The counter, not a clock, orders loads
+ * and commits; clocks only end the locks of dead JVMs. Thread-safe.
+ */
+final class Guards {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Guards.class);
+
+    private static final CallOptions READ = CallOptions.at(ConsistencyLevel.QUORUM);
+    private static final CallOptions WRITE = CallOptions.DEFAULT.withoutExpiry();
+    private static final String COUNTER = "counter";
+
+    /** A smaller counter is new, or was cleared. */
+    private static final long MIN_STAMP = 1L << 40;
+
+    private final Cache<String, Guard> cache;
+    private final BlockingCache<String, Long> counter;
+    private final InstantSource clock;
+    private final long leaseMillis;
+    private final AtomicLong highestSeen = new AtomicLong();
+
+    Guards(MurmurClient client, String name, InstantSource clock, Duration lease) {
+        this.cache = client.cache(name, Codec.string(), Guard.CODEC);
+        this.counter = client.cache(name, Codec.string(), Codec.decimal()).blocking();
+        this.clock = clock;
+        this.leaseMillis = lease.toMillis();
+    }
+
+    /**
+     * Returns the timestamp for a transaction that begins now, without I/O. Every change with a smaller stamp is
+     * already in the database. A JVM that has not seen the latest stamps has more misses, but no stale hits.
+     */
+    long timestamp() {
+        return highestSeen.get() + 1;
+    }
+
+    /** Returns a stamp that is greater than every stamp issued before this call, by any JVM. */
+    long nextStamp() {
+        long stamp;
+        while ((stamp = counter.increment(COUNTER, 1, WRITE)) < MIN_STAMP) {
+            // Starting at the time in microseconds keeps a cleared counter above the stamps that JVMs remember.
+            counter.compareAndSet(COUNTER, stamp, MIN_STAMP + clock.millis() * 1000, WRITE);
+        }
+        highestSeen.accumulateAndGet(stamp, Math::max);
+        return stamp;
+    }
+
+    /**
+     * Returns the stamp of the last change to an entry, or {@link Guard#LOCKED}. A missing group guard counts as a
+     * change, because the other guards may have been cleared with it.
+     *
+     * @param group the guard of all entries of one entity, collection role or query region
+     * @param row the guard of the entry itself, if it has one
+     */
+    long changedAt(String group, @Nullable String row) {
+        CompletableFuture<Optional<Guard>> ofGroup = cache.get(group, READ);
+        long rowChangedAt = row == null ? 0 : changedAt(row);
+        return Math.max(rowChangedAt, observe(group, ofGroup.join().orElseGet(() -> invalidate(group))));
+    }
+
+    /** Returns the stamp of a guard, 0 if it was never used, or {@link Guard#LOCKED}. */
+    long changedAt(String name) {
+        return observe(name, cache.blocking().get(name, READ).orElse(Guard.UNUSED));
+    }
+
+    private long observe(String name, Guard guard) {
+        highestSeen.accumulateAndGet(guard.stamp(), Math::max);
+        return (guard.hasExpiredLease(clock.millis()) ? invalidate(name) : guard).changedAt();
+    }
+
+    /**
+     * Acquires or renews a lock.
+     *
+     * @throws CacheException if the cluster fails; the transaction must not commit then
+     */
+    Guard.Lease lock(String name, UUID owner) {
+        Guard.Lease lease = new Guard.Lease(owner, clock.millis() + leaseMillis);
+        try {
+            update(name, guard -> guard.locked(lease));
+            return lease;
+        } catch (RuntimeException e) {
+            throw new CacheException(
+                    "cannot lock '" + name + "' in Murmur, so other JVMs would read stale data; "
+                            + "roll back and retry the transaction: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    boolean needsRenewal(Guard.Lease lease) {
+        return lease.expiresAtMillis() - clock.millis() < leaseMillis / 2;
+    }
+
+    /** Releases the locks of a transaction that has ended. Only logs a failure: the locks then expire. */
+    void unlock(Collection<String> names, UUID owner) {
+        try {
+            long now = clock.millis();
+            long stamp = nextStamp();
+            names.forEach(name -> update(name, guard -> guard.released(owner, now, stamp)));
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "cannot release {} locks; their data is not cached for up to {} ms: {}",
+                    names.size(),
+                    leaseMillis,
+                    e.toString());
+        }
+    }
+
+    /**
+     * Invalidates the entries of a guard, including loads in progress, and removes its expired locks.
+     *
+     * @throws CacheException if the cluster fails
+     */
+    Guard invalidate(String name) {
+        try {
+            long now = clock.millis();
+            long stamp = nextStamp();
+            return update(name, guard -> guard.released(null, now, stamp));
+        } catch (RuntimeException e) {
+            throw new CacheException("cannot invalidate '" + name + "' in Murmur: " + e.getMessage(), e);
+        }
+    }
+
+    private Guard update(String name, UnaryOperator<Guard> change) {
+        BlockingCache<String, Guard> guards = cache.blocking();
+        Optional<Guard> current = guards.get(name, READ);
+        while (true) {
+            Guard next = change.apply(current.orElse(Guard.UNUSED));
+            Change<Guard> result = current.isEmpty()
+                    ? guards.putIfAbsent(name, next, WRITE)
+                    : guards.compareAndSet(name, current.get(), next, WRITE);
+            if (result.applied()) {
+                return next;
+            }
+            current = result.found();
+        }
+    }
+}
