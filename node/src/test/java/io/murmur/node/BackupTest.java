@@ -379,14 +379,28 @@ class BackupTest {
                     .isZero();
             assertThat(out.toString().lines())
                     .containsExactly(
-                            "7 keys were written to cache 'default'",
+                            "8 keys were written to cache 'default' and its databases default.db3",
                             "1 libraries of functions were left out",
-                            "1 streams were left out",
-                            "1 keys of database 3 were left out: --database 3 writes them");
+                            "1 streams were left out");
             assertThat(redis.say("GET text")).isEqualTo("\"hello\"");
             assertThat(redis.say("LRANGE list 0 -1")).isEqualTo("[\"a\", \"b\"]");
             assertThat(redis.say("ZSCORE zset a")).isEqualTo("\"1.5\"");
             assertThat(redis.say("EXPIRETIME text")).isEqualTo("4102444800");
+            redis.say("SELECT 3");
+            assertThat(redis.say("DBSIZE")).isEqualTo("1");
+
+            String backups = folder.resolve("databases").toString();
+            assertThat(type(cluster.node("a"), "backup", "create", backups)).isZero();
+            cluster.node("a").cacheAdmin().drop("default.db3").join();
+            assertThat(type(cluster.node("a"), "backup", "restore", backups, "--cache", "default"))
+                    .isZero();
+            assertThat(redis.say("DBSIZE")).isEqualTo("1");
+
+            redis.say("FLUSHALL");
+            redis.say("SELECT 0");
+            assertThat(type(cluster.node("a"), "import", dump.toString(), "--database", "3"))
+                    .isZero();
+            assertThat(redis.say("DBSIZE")).isEqualTo("1");
             assertThat(type(cluster.node("a"), "import", dump.toString(), "--cache", "none"))
                     .isEqualTo(1);
         }

@@ -213,13 +213,13 @@ class MadeCachesTest {
 
     @Test
     void clientsOfRedisChooseACacheBySelect() throws Exception {
-        run("cache", "create", "1");
+        run("cache", "create", "other");
         try (RespClient client = new RespClient(cluster.node("b").respPort())) {
-            assertThat(client.say("SELECT 1")).isEqualTo("OK");
+            assertThat(client.say("SELECT other")).isEqualTo("OK");
             assertThat(client.say("SET key one")).isEqualTo("OK");
-            assertThat(client.say("SELECT 0")).isEqualTo("OK");
+            assertThat(client.say("SELECT default")).isEqualTo("OK");
             assertThat(client.say("GET key")).isEqualTo("nil");
-            assertThat(client.say("SELECT 1")).isEqualTo("OK");
+            assertThat(client.say("SELECT other")).isEqualTo("OK");
             assertThat(client.say("GET key")).isEqualTo("\"one\"");
         }
     }

@@ -97,6 +97,18 @@ class RespSecurityTest {
     }
 
     @Test
+    void rightsOnACacheExtendToItsDatabases() throws Exception {
+        client.say("AUTH walter walterwalter");
+        client.say("SELECT 1");
+        assertThat(client.say("SET k 1")).isEqualTo("OK");
+
+        client.say("AUTH rita ritarita");
+        assertThat(client.say("GET k")).isEqualTo("\"1\"");
+        assertThat(client.say("MOVE k 0")).startsWith("(error) NOPERM");
+        assertThat(client.say("FLUSHDB")).startsWith("(error) NOPERM");
+    }
+
+    @Test
     void usersComeInByPasswordOrTokenAndNobodyElseDoes() throws Exception {
         assertThat(client.say("AUTH alice wrong"))
                 .isEqualTo("(error) WRONGPASS invalid username-password pair or user is disabled.");

@@ -99,10 +99,7 @@ class RespTest {
         assertThat(client.say("PING a b")).isEqualTo("(error) ERR wrong number of arguments for 'ping' command");
         assertThat(client.say("ECHO a")).isEqualTo("\"a\"");
         assertThat(client.say("SELECT 0")).isEqualTo("OK");
-        assertThat(client.say("SELECT 1"))
-                .isEqualTo(
-                        "(error) ERR SELECT is not allowed in cluster mode, unless there is a cache '1': make it with"
-                                + " './murmur cache create 1'");
+        assertThat(client.say("SELECT 16")).isEqualTo("(error) ERR DB index is out of range");
         assertThat(client.say("CLIENT SETNAME me")).isEqualTo("OK");
         assertThat(client.say("CLIENT SETINFO LIB-NAME test")).isEqualTo("OK");
         assertThat(client.say("CLIENT SETINFO what test")).isEqualTo("(error) ERR Unrecognized option 'what'");
@@ -270,7 +267,7 @@ class RespTest {
     void settingsAreToldUnderRedisNamesAndMemoryAloneCanBeChanged() throws Exception {
         assertThat(client.say("CONFIG GET maxmemory*"))
                 .isEqualTo("[\"maxmemory\", \"0\", \"maxmemory-policy\", \"noeviction\"]");
-        assertThat(client.say("CONFIG GET databases SAVE what")).isEqualTo("[\"databases\", \"1\", \"save\", \"\"]");
+        assertThat(client.say("CONFIG GET databases SAVE what")).isEqualTo("[\"databases\", \"16\", \"save\", \"\"]");
         assertThat(client.ask("CONFIG", "SET", "save", "")).isEqualTo("OK");
         assertThat(client.say("CONFIG SET port 1"))
                 .isEqualTo("(error) ERR CONFIG SET failed (possibly related to argument 'port') - can't set"

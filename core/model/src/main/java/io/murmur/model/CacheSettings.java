@@ -64,6 +64,11 @@ public record CacheSettings(
         return new CacheSettings(name, 3, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
     }
 
+    /** Returns the same settings for a cache of another name. */
+    public CacheSettings withName(String other) {
+        return new CacheSettings(other, replicas, readLevel, writeLevel, durability, timeToLive, budget, events);
+    }
+
     /** Returns the same with another budget. */
     public CacheSettings within(CacheBudget other) {
         return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, other, events);

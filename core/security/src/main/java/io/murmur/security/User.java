@@ -1,5 +1,6 @@
 package io.murmur.security;
 
+import io.murmur.model.Database;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,8 +14,11 @@ public record User(String name, SecretHash secret, Map<String, Set<Right>> right
     /** In the place of a cache's name, which it could not be. */
     public static final String ANY_CACHE = "*";
 
+    /** Returns whether this user has a right on a cache. Rights on a cache extend to its numbered databases. */
     public boolean may(Right right, String cache) {
-        return has(right, cache) || has(right, ANY_CACHE);
+        return has(right, cache)
+                || has(right, ANY_CACHE)
+                || has(right, Database.of(cache).parent());
     }
 
     private boolean has(Right right, String cache) {

@@ -4,6 +4,7 @@ import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
+import io.murmur.model.Database;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
@@ -76,11 +77,15 @@ public final class CacheAdmin {
     /**
      * Makes a cache. Without effect when it is there already with the same settings, so that it can be asked for twice.
      *
-     * @param said its settings; see {@link CacheWords}
+     * @param said its settings; see {@link CacheWords}. A {@link Database} takes the other settings from its parent.
      */
     public CompletableFuture<CacheSettings> create(String name, List<String> said) {
         return withRing(ring -> {
-            CacheSettings wanted = CacheWords.cache(name, said, ring.replicas());
+            Database database = Database.of(name);
+            CacheSettings parent = database.index() == 0 ? null : caches.get(database.parent());
+            CacheSettings wanted = parent == null
+                    ? CacheWords.cache(name, said, ring.replicas())
+                    : CacheWords.over(parent.withName(name), said, ring.replicas());
             CacheSettings there = caches.get(name);
             if (there != null && !there.equals(wanted)) {
                 throw new IllegalArgumentException("there is a cache '" + name
@@ -136,7 +141,7 @@ public final class CacheAdmin {
         return cleared;
     }
 
-    /** Drops a cache with all that it holds. One that was broken off is finished by doing it again. */
+    /** Drops a cache with its entries and its databases. One that was broken off is finished by doing it again. */
     public CompletableFuture<Void> drop(String name) {
         return withRing(ring -> {
             if (caches.isConfigured(name)) {
@@ -147,10 +152,22 @@ public final class CacheAdmin {
             return !ring.caches().containsKey(name)
                     ? unknown(name)
                     : agree(new CacheChange.Close(name))
+                            .thenCompose(ignored -> dropDatabases(name))
                             .thenCompose(ignored -> clear(name))
                             .thenCompose(ignored -> agree(new CacheChange.Drop(name)))
                             .thenApply(ignored -> null);
         });
+    }
+
+    private CompletableFuture<Void> dropDatabases(String parent) {
+        CompletableFuture<Void> dropped = CompletableFuture.completedFuture(null);
+        for (int index = 1; index < Database.COUNT; index++) {
+            String name = new Database(parent, index).cache();
+            if (caches.getToClear(name) != null && !caches.isConfigured(name)) {
+                dropped = dropped.thenCompose(ignored -> drop(name));
+            }
+        }
+        return dropped;
     }
 
     private static <T> CompletableFuture<T> unknown(String name) {

@@ -53,12 +53,18 @@ public final class ClusterAdapter implements ClusterBackend {
 
     @Override
     public CompletableFuture<Optional<String>> alterCache(String cache, List<String> settings) {
-        return cacheAdmin
-                .set(cache, settings)
-                .handle((changed, failure) -> failure == null
-                        ? Optional.empty()
-                        : Optional.of(
-                                String.valueOf(CacheAdmin.Refused.of(failure).getMessage())));
+        return failureOf(cacheAdmin.set(cache, settings));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> createDatabase(String cache) {
+        return failureOf(cacheAdmin.create(cache, List.of()));
+    }
+
+    private static CompletableFuture<Optional<String>> failureOf(CompletableFuture<?> change) {
+        return change.handle((changed, failure) -> failure == null
+                ? Optional.empty()
+                : Optional.of(String.valueOf(CacheAdmin.Refused.of(failure).getMessage())));
     }
 
     @Override

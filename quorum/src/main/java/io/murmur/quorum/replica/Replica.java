@@ -111,9 +111,11 @@ public final class Replica {
         // misses none (see RingSteps).
         Ring now = ring.current();
         String name = ClearMark.cacheOf(request.key().cache());
-        CacheSettings cache = ClearMark.isKey(request.key())
-                ? settings.caches().getToClear(name)
-                : settings.caches().get(name);
+        // The coordinator may have received the ring with a new database before this node.
+        CacheSettings cache = settings.caches().getOrUnusedDatabase(name);
+        if (ClearMark.isKey(request.key()) && cache == null) {
+            cache = settings.caches().getToClear(name);
+        }
         long since = now.since(now.partitionOf(request.key().slot()));
         boolean isOfNewerRing = cache != null && request.epoch() > since;
         if (isOfNewerRing) {

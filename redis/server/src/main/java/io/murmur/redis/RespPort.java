@@ -3,6 +3,7 @@ package io.murmur.redis;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.ReservedKey;
@@ -37,6 +38,7 @@ import io.murmur.redis.command.connection.WaitCommand;
 import io.murmur.redis.command.data.DataCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.ClusterKeyspace;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.CommandWatch;
 import io.murmur.redis.monitor.Statistics;
@@ -119,9 +121,10 @@ public final class RespPort implements RespServer.Host {
         backend.pubSub().listen(channels);
         this.notices = new KeyNotices(channels::publish);
         this.keyspace = new ClusterKeyspace(backend.data(), node, notices);
-        Keyspace keys = new CallKeyspace(keyspace);
+        Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
+        Keyspace keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys);
-        this.commands = new Commands(groups(keys, security));
+        this.commands = new Commands(groups(keys, databases, security));
         this.statistics = new Statistics(commands);
         statistics.watch().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
@@ -134,10 +137,10 @@ public final class RespPort implements RespServer.Host {
         node.caches().onChanged(this::cachesChanged);
     }
 
-    private List<CommandGroup> groups(Keyspace keys, @Nullable Security security) {
+    private List<CommandGroup> groups(Keyspace keys, Databases databases, @Nullable Security security) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
         List<CommandGroup> groups = List.of(
-                new ConnectionCommands(node.caches(), security, this::channels, this::statistics),
+                new ConnectionCommands(node.caches(), databases, security, this::channels, this::statistics),
                 new ClientCommands(port::get),
                 new ServerCommands(node, port::get, this::statistics, backend.cluster()),
                 new MemoryCommands(keys, node, port::get),
@@ -155,7 +158,8 @@ public final class RespPort implements RespServer.Host {
                 new TransactionCommands(keys),
                 scripts);
         List<CommandGroup> all = new ArrayList<>(groups);
-        all.addAll(DataCommands.of(keys, maxValueBytes(), keyspace.waiters(), this::accessCount, new Random()));
+        all.addAll(
+                DataCommands.of(keys, databases, maxValueBytes(), keyspace.waiters(), this::accessCount, new Random()));
         return all;
     }
 
@@ -170,7 +174,9 @@ public final class RespPort implements RespServer.Host {
 
     /** Returns the cache of those who hear of a key: who chooses by prefix is in the port's own. */
     private String listeners(Key key) {
-        return settings.choosesByPrefix() ? settings.cache().name() : key.cache();
+        return settings.choosesByPrefix() && Database.of(key.cache()).index() == 0
+                ? settings.cache().name()
+                : key.cache();
     }
 
     /** What is kept for a cache beside its entries is nobody's. */
@@ -285,8 +291,15 @@ public final class RespPort implements RespServer.Host {
 
     @Override
     public CacheSettings cacheOf(ClientSession session, byte[] key) {
-        CacheSettings named = settings.choosesByPrefix() && session.isInOwnCache() ? byPrefix(key) : null;
-        return named == null ? session.cache() : named;
+        return route(session.cache(), key);
+    }
+
+    private CacheSettings route(CacheSettings selected, byte[] key) {
+        CacheSettings named = settings.choosesByPrefix()
+                        && selected.name().equals(settings.cache().name())
+                ? byPrefix(key)
+                : null;
+        return named == null ? selected : named;
     }
 
     private @Nullable CacheSettings byPrefix(byte[] key) {
@@ -299,7 +312,7 @@ public final class RespPort implements RespServer.Host {
     }
 
     private CacheSettings newest(CacheSettings cache) {
-        CacheSettings now = node.caches().get(cache.name());
+        CacheSettings now = node.caches().getOrUnusedDatabase(cache.name());
         return now == null ? cache : now;
     }
 

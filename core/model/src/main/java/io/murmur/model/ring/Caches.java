@@ -2,6 +2,7 @@ package io.murmur.model.ring;
 
 import io.murmur.model.CacheBudget;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Database;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
 import java.util.ArrayList;
@@ -11,7 +12,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,16 @@ public final class Caches {
      *
      * @param closed those that are about to be dropped
      */
-    private record Known(Map<String, CacheSettings> open, Map<String, CacheSettings> closed) {}
+    private record Known(Map<String, CacheSettings> open, Map<String, CacheSettings> closed) {
+
+        @Nullable
+        CacheSettings inherited(String name) {
+            CacheSettings parent = open.get(Database.of(name).parent());
+            return parent == null || closed.containsKey(name) || !CacheSettings.isValidName(name)
+                    ? null
+                    : parent.withName(name);
+        }
+    }
 
     private Caches(Map<String, CacheSettings> configured, long maxBytes) {
         this.maxBytes = maxBytes;
@@ -90,6 +102,30 @@ public final class Caches {
     public @Nullable CacheSettings get(String name) {
         CacheSettings open = known.open.get(name);
         return open == null && name.equals(FUNCTIONS) ? functions : open;
+    }
+
+    /**
+     * Returns the settings with which a {@link Database} will be created: those of its parent. Returns null if the cache
+     * exists, or is not a database of an existing cache.
+     */
+    public @Nullable CacheSettings unusedDatabase(String name) {
+        Known now = known;
+        return now.open.containsKey(name) ? null : now.inherited(name);
+    }
+
+    /** Returns a cache or an {@linkplain #unusedDatabase unused database}, or null if the name is neither. */
+    public @Nullable CacheSettings getOrUnusedDatabase(String name) {
+        CacheSettings cache = get(name);
+        return cache == null ? known.inherited(name) : cache;
+    }
+
+    /** Returns the existing databases that have the same parent as this cache, in the order of their indexes. */
+    public List<CacheSettings> databases(String name) {
+        Database database = Database.of(name);
+        return IntStream.range(0, Database.COUNT)
+                .mapToObj(index -> get(database.sibling(index).cache()))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Returns a cache that may be about to be dropped: it is cleared before it goes. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Cell;
+import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import io.murmur.node.backup.Backup;
@@ -57,7 +58,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(names = "--backup", paramLabel = "NAME", description = "which one (default: the last)")
     private @Nullable String name;
 
-    @Option(names = "--cache", paramLabel = "NAME", description = "this cache alone (default: all)")
+    @Option(names = "--cache", paramLabel = "NAME", description = "this cache and its databases (default: all)")
     private @Nullable String cache;
 
     @Option(
@@ -137,7 +138,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
     }
 
     private boolean isWanted(String named) {
-        return cache == null || cache.equals(named);
+        return cache == null
+                || cache.equals(named)
+                || cache.equals(Database.of(named).parent());
     }
 
     private List<ChangeArchive.Replay> replays(BackupFolder backups, Backup backup, Instant until) throws IOException {
@@ -189,6 +192,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
         change.put("events", events.isEmpty() ? "none" : events);
         double seconds = saved.path("timeToLiveSeconds").asDouble();
         change.put("ttl", seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
+        // A database would otherwise inherit the limits of its parent.
+        change.put("max-bytes", "none").put("max-entries", "none");
         if (saved.path("maxBytes").isNumber()) {
             change.put("max-bytes", saved.path("maxBytes").asLong() + "B");
         }

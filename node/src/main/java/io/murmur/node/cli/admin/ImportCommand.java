@@ -1,6 +1,8 @@
 package io.murmur.node.cli.admin;
 
+import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
+import io.murmur.model.Database;
 import io.murmur.node.backup.EntryWriter;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;
@@ -13,8 +15,12 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,9 +61,9 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--database",
             paramLabel = "NUMBER",
-            defaultValue = "0",
-            description = "which of the file's databases (default: ${DEFAULT-VALUE})")
-    private long database;
+            description =
+                    "import only this database of the file, directly into --cache (default: databases 0 to 15, each into the same database of --cache)")
+    private @Nullable Long database;
 
     @Mixin
     private NodeHttp node = new NodeHttp();
@@ -66,6 +72,7 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         Map<Long, Long> others = new TreeMap<>();
+        Set<String> databases = new TreeSet<>();
         long written;
         Map<String, Long> left;
         @Nullable String refusals;
@@ -77,20 +84,24 @@ public final class ImportCommand implements Callable<Integer> {
             RdbFile dump = new RdbFile(in, MOST_BYTES);
             dump.each(
                     (from, key, value, expiresAtMillis) -> {
-                        if (from != database) {
+                        String target = target(from);
+                        if (target == null) {
                             others.merge(from, 1L, Long::sum);
                             return;
+                        }
+                        if (!target.equals(cache) && databases.add(target)) {
+                            create(client, target);
                         }
                         try {
                             DumpedValue held = DumpedValue.of(value);
                             writer.write(
-                                    cache, key, held.value(), Math.min(expiresAtMillis, held.lastExpiresAtMillis()));
+                                    target, key, held.value(), Math.min(expiresAtMillis, held.lastExpiresAtMillis()));
                         } catch (CommandRefusal e) {
                             writer.refuse(key, String.valueOf(e.getMessage()));
                         }
                     },
                     (from, key, why) -> {
-                        if (from == database) {
+                        if (target(from) != null) {
                             writer.refuse(key, why);
                         } else {
                             others.merge(from, 1L, Long::sum);
@@ -100,7 +111,8 @@ public final class ImportCommand implements Callable<Integer> {
             left = dump.left();
             refusals = writer.refusals();
         }
-        out.println(written + " keys were written to cache '" + cache + "'");
+        out.println(written + " keys were written to cache '" + cache + "'"
+                + (databases.isEmpty() ? "" : " and its databases " + String.join(", ", databases)));
         left.forEach((what, count) -> out.println(count + " " + what + " were left out"));
         others.forEach((number, count) -> out.println(
                 count + " keys of database " + number + " were left out: --database " + number + " writes them"));
@@ -109,6 +121,25 @@ public final class ImportCommand implements Callable<Integer> {
             throw new IOException(refusals);
         }
         return 0;
+    }
+
+    /** Returns the cache for a database of the file, or null if that database is left out. */
+    private @Nullable String target(long index) {
+        if (database != null) {
+            return index == database ? cache : null;
+        }
+        return index >= 0 && index < Database.COUNT ? new Database(cache, (int) index).cache() : null;
+    }
+
+    private static void create(MurmurClient client, String name) throws IOException, InterruptedException {
+        try {
+            client.createCacheIfAbsent(name, CacheOptions.DEFAULT).get();
+        } catch (ExecutionException e) {
+            throw new IOException(
+                    "cache '" + name + "' could not be created: "
+                            + Objects.requireNonNull(e.getCause()).getMessage(),
+                    e);
+        }
     }
 
     private InputStream open() throws IOException {

@@ -184,6 +184,10 @@ final class ShellSession implements Closeable {
                                     .filter(Set.of("LEVEL", "READ", "WRITE")::contains)
                                     .collect(Collectors.joining(" ", " ", ""))
                     : name;
+            if (name.equals("SELECT") && ShellWords.text(command.get(1)).matches("\\d+")) {
+                // A database number refers to the cache that was selected before it.
+                which = "SELECT DATABASE";
+            }
             keptInMind.remove(which);
             keptInMind.put(which, command);
         }

@@ -22,4 +22,11 @@ public interface ClusterBackend {
      * @return an empty result on success, or else the reason for the failure
      */
     CompletableFuture<Optional<String>> alterCache(String cache, List<String> settings);
+
+    /**
+     * Creates the cache of a numbered database, with the settings of its parent.
+     *
+     * @return an empty result on success, or else the reason for the failure
+     */
+    CompletableFuture<Optional<String>> createDatabase(String cache);
 }

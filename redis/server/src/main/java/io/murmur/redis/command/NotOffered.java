@@ -36,7 +36,7 @@ final class NotOffered {
                 List.of("replicaof", "slaveof", "failover", "psync", "sync", "replconf", "migrate", "waitaof"));
         why.put("what must not be evicted goes into a cache without a budget; choose it with SELECT", List.of("bless"));
         why.put("a node is stopped by its process", List.of("shutdown"));
-        why.put("there is one database", List.of("swapdb"));
+        why.put("databases are separate caches, which cannot be swapped atomically", List.of("swapdb"));
         return why;
     }
 }

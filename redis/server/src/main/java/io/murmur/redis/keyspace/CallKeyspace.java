@@ -13,69 +13,88 @@ import org.jspecify.annotations.Nullable;
 public final class CallKeyspace implements Keyspace {
 
     private final Keyspace cluster;
+    private final Databases databases;
 
-    public CallKeyspace(Keyspace cluster) {
+    public CallKeyspace(Keyspace cluster, Databases databases) {
         this.cluster = cluster;
+        this.databases = databases;
     }
 
     private Keyspace of(CommandCall call) {
         return call.stage() instanceof StagedKeyspace staged ? staged : cluster;
     }
 
+    /** Creates the command's database if necessary, and runs an operation. GET and SET avoid allocating the lambda. */
+    private void run(CommandCall call, Consumer<Keyspace> operation) {
+        if (!call.isStaged() && databases.isUnused(call)) {
+            databases.create(call, () -> operation.accept(cluster));
+        } else {
+            operation.accept(of(call));
+        }
+    }
+
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> then) {
-        of(call).get(call, key, then);
+        if (databases.isUnused(call)) {
+            run(call, keyspace -> keyspace.get(call, key, then));
+        } else {
+            of(call).get(call, key, then);
+        }
     }
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> then) {
-        of(call).getAll(call, keys, then);
+        run(call, keyspace -> keyspace.getAll(call, keys, then));
     }
 
     @Override
     public void count(CommandCall call, List<byte[]> keys, LongConsumer then) {
-        of(call).count(call, keys, then);
+        run(call, keyspace -> keyspace.count(call, keys, then));
     }
 
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable then) {
-        of(call).put(call, key, value, timeToLiveMillis, then);
+        if (databases.isUnused(call)) {
+            run(call, keyspace -> keyspace.put(call, key, value, timeToLiveMillis, then));
+        } else {
+            of(call).put(call, key, value, timeToLiveMillis, then);
+        }
     }
 
     @Override
     public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable then) {
-        of(call).putAll(call, pairs, timeToLiveMillis, then);
+        run(call, keyspace -> keyspace.putAll(call, pairs, timeToLiveMillis, then));
     }
 
     @Override
     public void delete(CommandCall call, byte[] key, Runnable then) {
-        of(call).delete(call, key, then);
+        run(call, keyspace -> keyspace.delete(call, key, then));
     }
 
     @Override
     public void clear(CommandCall call, Runnable then) {
-        of(call).clear(call, then);
+        run(call, keyspace -> keyspace.clear(call, then));
     }
 
     @Override
     public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> then) {
-        of(call).change(call, key, change, then);
+        run(call, keyspace -> keyspace.change(call, key, change, then));
     }
 
     @Override
     public <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> then) {
-        of(call).changeAll(call, keys, change, then);
+        run(call, keyspace -> keyspace.changeAll(call, keys, change, then));
     }
 
     @Override
     public <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then) {
-        of(call).together(call, keys, work, then);
+        run(call, keyspace -> keyspace.together(call, keys, work, then));
     }
 
     @Override
     public void list(
             CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int most, Consumer<Listed> then) {
-        of(call).list(call, firstSlot, lastSlot, after, most, then);
+        run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, most, then));
     }
 
     @Override

@@ -96,12 +96,14 @@ public interface Keyspace {
     <R> void together(CommandCall call, List<byte[]> keys, Work<R> work, Consumer<R> then);
 
     /**
-     * Returns a handler that runs {@code command} atomically if all its keys are in one slot, and as usual otherwise.
+     * Returns a handler that runs {@code command} atomically if all its keys are in one slot and database, and as usual otherwise.
      */
     default Command.Handler atomically(Command command) {
         return call -> {
             List<byte[]> keys = command.keys().of(call.request());
-            if (call.isStaged() || keys.stream().map(Slots::of).distinct().count() > 1) {
+            if (call.isStaged()
+                    || Databases.leaves(call.cache(), call.request())
+                    || keys.stream().map(Slots::of).distinct().count() > 1) {
                 command.handler().run(call);
                 return;
             }

@@ -13,13 +13,13 @@ final class MonitorLine {
 
     private final StringBuilder line;
 
-    private MonitorLine(Instant time, String origin) {
-        line = new StringBuilder(
-                String.format(Locale.ROOT, "%d.%06d [0 %s]", time.getEpochSecond(), time.getNano() / 1000, origin));
+    private MonitorLine(Instant time, int database, String origin) {
+        line = new StringBuilder(String.format(
+                Locale.ROOT, "%d.%06d [%d %s]", time.getEpochSecond(), time.getNano() / 1000, database, origin));
     }
 
-    static String of(Instant time, String origin, List<byte[]> words) {
-        MonitorLine line = new MonitorLine(time, origin);
+    static String of(Instant time, int database, String origin, List<byte[]> words) {
+        MonitorLine line = new MonitorLine(time, database, origin);
         for (int place = 0; place < words.size(); place++) {
             if (line.isFull()) {
                 line.line.append(" \"... (").append(words.size() - place).append(" more arguments)\"");

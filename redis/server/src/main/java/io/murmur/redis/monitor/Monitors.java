@@ -1,5 +1,6 @@
 package io.murmur.redis.monitor;
 
+import io.murmur.model.Database;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command.Flag;
@@ -85,7 +86,8 @@ public final class Monitors {
      */
     public void show(ResolvedCommand command, String origin) {
         if (areAny() && !command.command().flags().contains(Flag.ADMIN)) {
-            String line = MonitorLine.of(Instant.now(), origin, ShownWords.of(command));
+            String line = MonitorLine.of(
+                    Instant.now(), Database.of(command.cache().name()).index(), origin, ShownWords.of(command));
             monitors.forEach(monitor -> monitor.show(line));
         }
     }

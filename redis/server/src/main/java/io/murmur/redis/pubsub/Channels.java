@@ -3,6 +3,7 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
+import io.murmur.model.Database;
 import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
@@ -127,7 +128,7 @@ public final class Channels implements PubSubBackend.Listener {
     /** Brings a message to one connection, as often as it listens. On the connection's loop. */
     public static void tell(ClientSession session, Publication message) {
         if (!message.cache().isEmpty()
-                && !message.cache().equals(session.cache().name())) {
+                && !message.cache().equals(Database.of(session.cache().name()).parent())) {
             return;
         }
         Subscriptions subscriptions = session.subscriptions();

@@ -3,6 +3,7 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
+import io.murmur.model.Database;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
@@ -98,9 +99,9 @@ public final class KeyNotices {
         if (wanted.isEmpty() || change == null) {
             return;
         }
-        Event event = event(call.request(), key);
+        Event event = event(call.request(), key, change);
         if (event != null) {
-            new Notice(call.session().cache().name(), key, wanted).tellAll(event, change);
+            new Notice(listeners(call), key, wanted).tellAll(event, change);
         }
     }
 
@@ -117,7 +118,7 @@ public final class KeyNotices {
     /** Tells that somebody has looked for a key that is not there. */
     public void missed(CommandCall call, byte[] key) {
         if (call.cache().events().contains(KeyEvent.MISS)) {
-            new Notice(call.session().cache().name(), key, call.cache().events()).tell(KeyEvent.MISS, "keymiss");
+            new Notice(listeners(call), key, call.cache().events()).tell(KeyEvent.MISS, "keymiss");
         }
     }
 
@@ -130,11 +131,18 @@ public final class KeyNotices {
         new Notice(listeners, key, wanted).tell(KeyEvent.EXPIRED, "expired");
     }
 
+    /** Returns the database of a command as its client sees it, also if a key's prefix has chosen another cache. */
+    private static String listeners(CommandCall call) {
+        int index = Database.of(call.cache().name()).index();
+        return Database.of(call.session().cache().name()).sibling(index).cache();
+    }
+
     /** The event that a command is for one of its keys; null when there is none. */
-    private static @Nullable Event event(CommandRequest request, byte[] key) {
+    private static @Nullable Event event(CommandRequest request, byte[] key, KeyChange change) {
         boolean isFirst = Arrays.equals(request.word(1), key);
         return switch (request.name()) {
             case "rename", "renamenx" -> new Event(KeyEvent.GENERIC, isFirst ? "rename_from" : "rename_to");
+            case "move" -> new Event(KeyEvent.GENERIC, change.isThere() ? "move_to" : "move_from");
             case "smove" -> new Event(KeyEvent.SET, isFirst ? "srem" : "sadd");
             case "zmove", "bzmove", "zmovemember" -> new Event(KeyEvent.SORTED_SET, isFirst ? "zrem" : "zadd");
             case "rpoplpush", "brpoplpush" -> new Event(KeyEvent.LIST, isFirst ? "rpop" : "lpush");
@@ -161,12 +169,12 @@ public final class KeyNotices {
 
     /** Notice of one key. */
     private final class Notice {
-        private final String listeners;
+        private final Database database;
         private final byte[] key;
         private final Set<KeyEvent> wanted;
 
         Notice(String listeners, byte[] key, Set<KeyEvent> wanted) {
-            this.listeners = listeners;
+            this.database = Database.of(listeners);
             this.key = key;
             this.wanted = wanted;
         }
@@ -183,13 +191,13 @@ public final class KeyNotices {
             }
             if (!change.parts().isEmpty()) {
                 tellParts(event, change.parts());
-            } else if (change.isThere() || event.isOfParts() || event.name().equals("rename_from")) {
+            } else if (change.isThere() || event.isOfParts() || event.name().endsWith("_from")) {
                 tell(event.kind(), event.name());
             }
             if (change.isThere() && change.isTimed() && event.name().equals("set")) {
                 tell(KeyEvent.GENERIC, "expire");
             }
-            if (change.wasThere() && !change.isThere() && !event.name().equals("rename_from")) {
+            if (change.wasThere() && !change.isThere() && !event.name().endsWith("_from")) {
                 tell(DELETED.kind(), DELETED.name());
             }
         }
@@ -214,17 +222,17 @@ public final class KeyNotices {
             String ofKey = new String(key, ISO_8859_1);
             String all = names.stream().map(Notice::measured).collect(Collectors.joining(","));
             if (wanted.contains(KeyEvent.PARTS_BY_KEY)) {
-                say("__subkeyspace@0__:" + ofKey, event + "|" + all);
+                say("subkeyspace", ofKey, event + "|" + all);
             }
             if (wanted.contains(KeyEvent.PARTS_BY_EVENT)) {
-                say("__subkeyevent@0__:" + event, measured(ofKey) + "|" + all);
+                say("subkeyevent", event, measured(ofKey) + "|" + all);
             }
             // A key with a line feed could not be told from one with another field.
             if (wanted.contains(KeyEvent.BY_PART) && ofKey.indexOf('\n') < 0) {
-                names.forEach(name -> say("__subkeyspaceitem@0__:" + ofKey + "\n" + name, event));
+                names.forEach(name -> say("subkeyspaceitem", ofKey + "\n" + name, event));
             }
             if (wanted.contains(KeyEvent.PARTS_BY_EVENT_AND_KEY)) {
-                say("__subkeyspaceevent@0__:" + event + "|" + ofKey, all);
+                say("subkeyspaceevent", event + "|" + ofKey, all);
             }
         }
 
@@ -238,16 +246,17 @@ public final class KeyNotices {
                 return;
             }
             if (wanted.contains(KeyEvent.BY_KEY)) {
-                say("__keyspace@0__:" + new String(key, ISO_8859_1), event);
+                say("keyspace", new String(key, ISO_8859_1), event);
             }
             if (wanted.contains(KeyEvent.BY_EVENT)) {
-                say("__keyevent@0__:" + event, new String(key, ISO_8859_1));
+                say("keyevent", event, new String(key, ISO_8859_1));
             }
         }
 
-        private void say(String channel, String content) {
-            channels.accept(
-                    new Publication(listeners, false, channel.getBytes(ISO_8859_1), content.getBytes(ISO_8859_1)));
+        private void say(String kind, String subject, String content) {
+            String channel = "__" + kind + "@" + database.index() + "__:" + subject;
+            channels.accept(new Publication(
+                    database.parent(), false, channel.getBytes(ISO_8859_1), content.getBytes(ISO_8859_1)));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.redis.script;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
@@ -38,6 +39,14 @@ final class Scripts {
         }
     }
 
+    /** All databases of a cache share the scripts that are stored in database 0. */
+    private static CommandCall inParent(CommandCall call) {
+        return call.isStaged()
+                ? call
+                : call.part(
+                        call.cache().withName(Database.of(call.cache().name()).parent()), call::answer);
+    }
+
     private static byte[] key(CommandCall call, String sha1) {
         int slot = Slots.of(sha1.getBytes(StandardCharsets.US_ASCII));
         Key key = ReservedKey.of(call.cache().name(), slot, "script " + sha1);
@@ -54,7 +63,7 @@ final class Scripts {
     void text(CommandCall call, String sha1, Consumer<byte @Nullable []> then) {
         // Whoever can write to the cache can write this as well.
         keyspace.get(
-                call,
+                inParent(call),
                 key(call, sha1),
                 found -> then.accept(found != null && sha1(found.value()).equals(sha1) ? found.value() : null));
     }
@@ -78,13 +87,13 @@ final class Scripts {
     /** Keeps a script for all nodes, and tells when that is done. */
     void keep(CommandCall call, byte[] text, LuaScript script, Runnable then) {
         known.put(script.sha1(), script);
-        keyspace.put(call, key(call, script.sha1()), text, ClientRequest.TTL_NONE, then);
+        keyspace.put(inParent(call), key(call, script.sha1()), text, ClientRequest.TTL_NONE, then);
     }
 
     /** Forgets all that this node knows, everywhere. */
     void forgetAll(CommandCall call) {
         for (String sha1 : known.asMap().keySet()) {
-            keyspace.delete(call.part(ignored -> {}), key(call, sha1), () -> {});
+            keyspace.delete(inParent(call.part(ignored -> {})), key(call, sha1), () -> {});
         }
         known.invalidateAll();
     }

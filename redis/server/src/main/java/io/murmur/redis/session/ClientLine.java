@@ -1,5 +1,6 @@
 package io.murmur.redis.session;
 
+import io.murmur.model.Database;
 import io.murmur.security.User;
 
 /**
@@ -29,6 +30,7 @@ public record ClientLine(
         String name,
         String user,
         int protocol,
+        int database,
         boolean isReadOnly,
         boolean isKept,
         boolean isUntouching,
@@ -77,6 +79,7 @@ public record ClientLine(
                 session.name(),
                 user == null ? "default" : user.name(),
                 session.protocol(),
+                Database.of(session.cache().name()).index(),
                 session.isReadOnly(),
                 session.isKept(),
                 session.isUntouching(),
@@ -127,7 +130,8 @@ public record ClientLine(
     /** In Redis' form; what there is none of here is as Redis has it when it has none. */
     public String text() {
         return "id=" + id + " addr=" + address + " laddr=" + localAddress + " fd=-1 name=" + name + " age=" + ageSeconds
-                + " idle=" + idleSeconds + " flags=" + flags() + " db=0 sub=" + channels + " psub=" + patterns
+                + " idle=" + idleSeconds + " flags=" + flags() + " db=" + database + " sub=" + channels + " psub="
+                + patterns
                 + " ssub=" + shardChannels + " multi=" + queued + " qbuf=" + (unreadBytes + begunBytes)
                 + " qbuf-free=0 argv-mem=" + begunBytes + " multi-mem=" + queuedBytes
                 + " rbs=0 rbp=0 obl=0 oll=0 omem=" + waitingBytes

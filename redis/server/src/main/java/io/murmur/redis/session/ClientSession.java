@@ -95,6 +95,7 @@ public final class ClientSession {
     private final Tracking tracking = new Tracking();
     private final FieldNames fieldNames = new FieldNames();
     private CacheSettings cache;
+    private CacheSettings cacheOutsideTransaction;
     private int protocol = 2;
     private Levels levels = Levels.OF_CACHE;
     private @Nullable User user;
@@ -126,6 +127,7 @@ public final class ClientSession {
         this.loop = loop;
         this.ownCache = cache;
         this.cache = cache;
+        this.cacheOutsideTransaction = cache;
         this.line = line;
     }
 
@@ -147,24 +149,24 @@ public final class ClientSession {
         return cache;
     }
 
-    /** Whether it has not chosen another cache than it had in the beginning. */
-    public boolean isInOwnCache() {
-        return cache.name().equals(ownCache.name());
-    }
-
     public void use(CacheSettings other) {
         cache = other;
+        if (!transaction.isOpen()) {
+            cacheOutsideTransaction = other;
+        }
     }
 
     /** Goes by what its caches are like now. */
     public void renewCaches(UnaryOperator<CacheSettings> newest) {
         cache = newest.apply(cache);
         ownCache = newest.apply(ownCache);
+        cacheOutsideTransaction = newest.apply(cacheOutsideTransaction);
     }
 
-    /** Goes by the cache that it had in the beginning. */
-    public void useOwnCache() {
-        cache = ownCache;
+    /** Ends the transaction, undoes its queued {@code SELECT}s, and returns its commands. */
+    public List<ResolvedCommand> endTransaction() {
+        cache = cacheOutsideTransaction;
+        return transaction.end();
     }
 
     /** 2 or 3. */
@@ -417,6 +419,7 @@ public final class ClientSession {
         protocol = 2;
         levels = Levels.OF_CACHE;
         cache = ownCache;
+        cacheOutsideTransaction = ownCache;
         name = "";
         answers = Answers.ALL;
         isNextSilent = false;

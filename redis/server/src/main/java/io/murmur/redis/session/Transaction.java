@@ -24,7 +24,6 @@ public final class Transaction {
 
     /** What would change how the commands behind it are meant. */
     private static final Set<String> REFUSED = Set.of(
-            "select",
             "hello",
             "auth",
             "murmur|cache",
@@ -84,6 +83,11 @@ public final class Transaction {
     /** Queues a command, or runs it. */
     public void run(ResolvedCommand command, CommandCall call, Room ofAll) {
         if (takes(command.command())) {
+            if (command.command().name().equals("select")) {
+                // The commands queued after it belong to the new database. EXEC runs it again, and reports any error.
+                CommandCall preview = call.aside();
+                preview.goOn(() -> command.command().handler().run(preview));
+            }
             call.answer(queue(command, ofAll));
         } else {
             command.command().handler().run(call);
@@ -137,7 +141,7 @@ public final class Transaction {
     }
 
     /** Ends it, and returns the commands that were queued. The keys are watched no more. */
-    public List<ResolvedCommand> end() {
+    List<ResolvedCommand> end() {
         List<ResolvedCommand> all = queued;
         queued = new ArrayList<>();
         isOpen = false;

@@ -85,7 +85,7 @@ class MonitorsTest {
                 new ArrayList<>(Collections.nCopies(5, "x".repeat(30_000).getBytes(ISO_8859_1)));
         words.add("last".getBytes(ISO_8859_1));
 
-        assertThat(MonitorLine.of(Instant.ofEpochSecond(7, 8_000), "here", words))
+        assertThat(MonitorLine.of(Instant.ofEpochSecond(7, 8_000), 0, "here", words))
                 .startsWith("7.000008 [0 here] \"xxx")
                 .hasSizeLessThan(66_000)
                 .matches(".*x\\.\\.\\. \\(\\d{5} more bytes\\)\" \"\\.\\.\\. \\(3 more arguments\\)\"");

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Database;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeFacts.StoredKeys;
@@ -65,12 +66,15 @@ record CacheInfo(
         }
     }
 
-    /** Adds the client's cache as the one database; nothing when it has no keys, as Redis does. */
+    /** Adds a line for each database of the client's cache that has keys. */
     void addKeyspace(Map<String, Object> lines) {
-        StoredKeys keys = held(own);
-        if (keys.keys() > 0) {
-            lines.put(
-                    "db0", "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
+        for (CacheSettings cache : caches.databases(own.name())) {
+            StoredKeys keys = held(cache);
+            if (keys.keys() > 0 && (user == null || user.may(Right.READ, cache.name()))) {
+                lines.put(
+                        "db" + Database.of(cache.name()).index(),
+                        "keys=" + keys.keys() + ",expires=" + keys.expiring() + ",avg_ttl=" + keys.meanLifeMillis());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Database;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.backend.NodeFacts;
@@ -49,7 +50,7 @@ final class ConfigTable {
         table.put("cluster-enabled", "yes");
         table.put("cluster-require-full-coverage", "no");
         table.put("daemonize", "no");
-        table.put("databases", "1");
+        table.put("databases", Integer.toString(Database.COUNT));
         table.put("dir", facts.profile().data().toAbsolutePath().normalize().toString());
         table.put("io-threads", Integer.toString(facts.profile().shards()));
         table.put("latency-tracking", "yes");

@@ -22,9 +22,11 @@ import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -210,16 +212,12 @@ public final class ServerCommands implements CommandGroup {
                 throw new CommandRefusal(ConfigTable.failure(name, "can't set immutable config"));
             }
         }
-        CacheSettings cache = call.session().cache();
-        if (!budget.isEmpty()) {
-            said.addAll(new MemoryWords(facts.caches(), cache).budget(budget));
-        }
-        if (said.isEmpty()) {
+        if (said.isEmpty() && budget.isEmpty()) {
             ofNode.forEach(Runnable::run);
             call.answer(Reply.OK);
             return;
         }
-        cluster.alterCache(cache.name(), said)
+        alterDatabases(call.session().cache(), said, budget)
                 .thenAcceptAsync(
                         failure -> call.goOn(() -> {
                             if (failure.isPresent()) {
@@ -229,6 +227,27 @@ public final class ServerCommands implements CommandGroup {
                             call.answer(Reply.OK);
                         }),
                         call.session().loop());
+    }
+
+    /** Changes all databases of a cache, because these settings apply to the whole server in Redis. */
+    private CompletableFuture<Optional<String>> alterDatabases(
+            CacheSettings selected, List<String> settings, Map<String, String> budget) {
+        Map<String, List<String>> changes = new LinkedHashMap<>();
+        for (CacheSettings cache : facts.caches().databases(selected.name())) {
+            List<String> all = new ArrayList<>(settings);
+            if (!budget.isEmpty()) {
+                all.addAll(new MemoryWords(facts.caches(), cache).budget(budget));
+            }
+            changes.put(cache.name(), all);
+        }
+        CompletableFuture<Optional<String>> result = CompletableFuture.completedFuture(
+                changes.isEmpty() ? Optional.of("cache '" + selected.name() + "' has been dropped") : Optional.empty());
+        for (Map.Entry<String, List<String>> change : changes.entrySet()) {
+            result = result.thenCompose(failure -> failure.isPresent()
+                    ? CompletableFuture.completedFuture(failure)
+                    : cluster.alterCache(change.getKey(), change.getValue()));
+        }
+        return result;
     }
 
     private static String events(String letters) {

@@ -1,12 +1,12 @@
 package io.murmur.redis.command.connection;
 
-import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.Credentials;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.ServerWords;
 import io.murmur.redis.command.admin.InfoPage;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandRefusal;
@@ -29,16 +29,22 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionCommands implements CommandGroup {
 
     private final Caches caches;
+    private final Databases databases;
     private final Supplier<Channels> channels;
     private final Supplier<Statistics> statistics;
     private final @Nullable Security security;
 
     /** @param security null where whoever comes may do anything */
     public ConnectionCommands(
-            Caches caches, @Nullable Security security, Supplier<Channels> channels, Supplier<Statistics> statistics) {
+            Caches caches,
+            Databases databases,
+            @Nullable Security security,
+            Supplier<Channels> channels,
+            Supplier<Statistics> statistics) {
         this.channels = channels;
         this.statistics = statistics;
         this.caches = caches;
+        this.databases = databases;
         this.security = security;
     }
 
@@ -68,7 +74,7 @@ public final class ConnectionCommands implements CommandGroup {
                                 "select",
                                 2,
                                 "1.0.0",
-                                "Chooses the cache of that name; 0 is the first one again.",
+                                "Selects a database from 0 to 15, or a cache by its name.",
                                 this::select)
                         .with(Flag.FAST),
                 Command.plain("hello", -1, "6.0.0", "Chooses the protocol, and says who somebody is.", this::hello)
@@ -106,15 +112,11 @@ public final class ConnectionCommands implements CommandGroup {
 
     private void select(CommandCall call) {
         String name = call.request().text(1);
-        if (name.equals("0")) {
-            call.session().useOwnCache();
-        } else {
-            CacheSettings cache = caches.get(name);
-            if (cache == null) {
-                throw new CommandRefusal("ERR SELECT is not allowed in cluster mode, unless there is a cache '" + name
-                        + "': make it with './murmur cache create " + name + "'");
-            }
-            call.session().use(cache);
+        ClientSession session = call.session();
+        if (!call.isStaged() && !name.matches("-?\\d+")) {
+            session.use(ServerWords.cache(name, caches));
+        } else if (!Databases.isCurrent(call, call.request().integer(1))) {
+            session.use(databases.get(session.cache(), call.request().integer(1)));
         }
         call.answer(Reply.OK);
     }

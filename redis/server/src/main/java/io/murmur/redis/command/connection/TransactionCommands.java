@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.Reply;
@@ -83,7 +84,7 @@ public final class TransactionCommands implements CommandGroup {
             call.refuse("ERR DISCARD without MULTI");
             return;
         }
-        transaction.end();
+        call.session().endTransaction();
         call.answer(Reply.OK);
     }
 
@@ -120,7 +121,7 @@ public final class TransactionCommands implements CommandGroup {
         }
         boolean isSpoiled = transaction.isSpoiled();
         Map<Key, KeySnapshot> watched = transaction.watched();
-        List<ResolvedCommand> commands = transaction.end();
+        List<ResolvedCommand> commands = call.session().endTransaction();
         if (isSpoiled) {
             call.refuse("EXECABORT Transaction discarded because of previous errors.");
             return;
@@ -132,6 +133,13 @@ public final class TransactionCommands implements CommandGroup {
                     slotOf(watched.keySet().stream().map(Key::bytes).toList()));
             watched.keySet().forEach(key -> all.keys.add(key.bytes()));
             parts.removeIf(all::takes);
+            if (watched.keySet().stream().anyMatch(key -> !key.cache().equals(all.cache.name()))
+                    || parts.stream()
+                            .anyMatch(part ->
+                                    part.isAboutKeys() && !part.cache.name().equals(all.cache.name()))) {
+                call.refuse("ERR all keys of a transaction with WATCH must be in one database");
+                return;
+            }
             if (all.slot == NO_SLOT || parts.stream().anyMatch(part -> part.isAboutKeys())) {
                 call.refuse(CROSS_SLOT);
                 return;
@@ -186,7 +194,7 @@ public final class TransactionCommands implements CommandGroup {
         for (int place = 0; place < commands.size(); place++) {
             ResolvedCommand command = commands.get(place);
             List<byte[]> keys = command.keyWords();
-            int slot = slotOf(keys);
+            int slot = Databases.leaves(command.cache(), command.request()) ? NO_SLOT : slotOf(keys);
             Part part = parts.subList(since, parts.size()).stream()
                     .filter(other -> other.isFor(command.cache(), slot))
                     .findFirst()

@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Waiters;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class DataCommands {
      */
     public static List<CommandGroup> of(
             Keyspace keys,
+            Databases databases,
             int mostBytes,
             Waiters waiters,
             ToLongFunction<byte[]> accessCounts,
@@ -42,9 +44,9 @@ public final class DataCommands {
                 new BlockingCommands(keys, waiters, CommandFamily.LIST),
                 new BlockingCommands(keys, waiters, CommandFamily.SORTED_SET),
                 new ExpiryCommands(keys),
-                new KeyCommands(keys, accessCounts),
+                new KeyCommands(keys, databases, accessCounts),
                 new DumpCommands(keys),
-                new ScanCommands(keys, random),
+                new ScanCommands(keys, databases, random),
                 new SortCommands(keys));
     }
 }

@@ -2,9 +2,11 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
@@ -29,11 +31,13 @@ public final class KeyCommands implements CommandGroup {
     private static final String NO_SUCH_KEY = "ERR no such key";
 
     private final Keyspace keyspace;
+    private final Databases databases;
     private final ToLongFunction<byte[]> accessCounts;
 
     /** @param accessCounts returns how often a key was accessed, or a negative number if that is not being counted */
-    public KeyCommands(Keyspace keyspace, ToLongFunction<byte[]> accessCounts) {
+    public KeyCommands(Keyspace keyspace, Databases databases, ToLongFunction<byte[]> accessCounts) {
         this.keyspace = keyspace;
+        this.databases = databases;
         this.accessCounts = accessCounts;
     }
 
@@ -59,6 +63,8 @@ public final class KeyCommands implements CommandGroup {
                 Command.changing("copy", -3, KeyPlaces.TWO, "6.2.0", "Copies a value to another key.", this::copy)
                         .with(Flag.DENYOOM)
                         .wrappedBy(keyspace::atomically),
+                Command.changing("move", 3, one, "1.0.0", "Moves a key to another database.", this::moveToDatabase)
+                        .with(Flag.FAST),
                 Command.changing("rename", 3, KeyPlaces.TWO, "1.0.0", "Renames a key.", this::rename)
                         .wrappedBy(keyspace::atomically),
                 Command.changing(
@@ -113,27 +119,53 @@ public final class KeyCommands implements CommandGroup {
     private void copy(CommandCall call) {
         CommandRequest request = call.request();
         boolean replaces = false;
+        CacheSettings destination = call.cache();
         for (int place = 3; place < request.size(); place++) {
             if (request.is(place, "REPLACE")) {
                 replaces = true;
             } else if (request.is(place, "DB") && place + 1 < request.size()) {
-                if (request.integer(++place) != 0) {
-                    throw new CommandRefusal("ERR DB index is out of range");
-                }
+                destination = databases.destination(call, request.integer(++place), request.word(2));
             } else {
                 throw CommandRefusal.syntax();
             }
         }
-        if (Arrays.equals(request.word(1), request.word(2))) {
-            throw new CommandRefusal("ERR source and destination objects are the same");
-        }
+        CommandCall target = target(call, destination, request.word(2));
         boolean always = replaces;
         held(call, source -> {
             if (source == null) {
                 call.answer(Reply.ZERO);
             } else {
-                keyspace.change(call, request.word(2), place(source, always), placed -> call.answer(truth(placed)));
+                keyspace.change(target, request.word(2), place(source, always), placed -> call.answer(truth(placed)));
             }
+        });
+    }
+
+    /** Returns the part of a command that writes the destination key. */
+    private static CommandCall target(CommandCall call, CacheSettings cache, byte[] key) {
+        if (cache.name().equals(call.cache().name())
+                && Arrays.equals(call.request().word(1), key)) {
+            throw new CommandRefusal("ERR source and destination objects are the same");
+        }
+        return call.part(cache, call::answer);
+    }
+
+    /** Takes the same steps as a {@linkplain #move rename} between slots. */
+    private void moveToDatabase(CommandCall call) {
+        byte[] key = call.request().word(1);
+        CommandCall target =
+                target(call, databases.destination(call, call.request().integer(2), key), key);
+        held(call, source -> {
+            if (source == null) {
+                call.answer(Reply.ZERO);
+                return;
+            }
+            keyspace.change(target, key, place(source, false), placed -> {
+                if (placed) {
+                    keyspace.change(call, key, removeIfStill(source), removed -> call.answer(Reply.ONE));
+                } else {
+                    call.answer(Reply.ZERO);
+                }
+            });
         });
     }
 

@@ -2,10 +2,12 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.resp.CommandRequest;
@@ -17,6 +19,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPlaces;
 import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,14 +57,16 @@ public final class ScanCommands implements CommandGroup {
     private static final long MAX_BYTES_OF_KEYS = 16 << 20;
 
     private final Keyspace keyspace;
+    private final Databases databases;
     private final RandomGenerator random;
     private final Bookmarks bookmarks = new Bookmarks();
 
     /**
      * @param random for any thread
      */
-    public ScanCommands(Keyspace keyspace, RandomGenerator random) {
+    public ScanCommands(Keyspace keyspace, Databases databases, RandomGenerator random) {
         this.keyspace = keyspace;
+        this.databases = databases;
         this.random = random;
     }
 
@@ -81,9 +86,19 @@ public final class ScanCommands implements CommandGroup {
                         .with(Flag.FAST),
                 Command.reading("randomkey", 1, none, "1.0.0", "Returns some key.", this::randomKey),
                 Command.writing(
-                        "flushall", -1, none, "1.0.0", "Deletes all keys of the connection's cache.", this::flush),
+                        "flushall",
+                        -1,
+                        none,
+                        "1.0.0",
+                        "Deletes all keys in all databases of the connection's cache.",
+                        call -> flush(call, databases.allWritable(call))),
                 Command.writing(
-                        "flushdb", -1, none, "1.0.0", "Deletes all keys of the connection's cache.", this::flush));
+                        "flushdb",
+                        -1,
+                        none,
+                        "1.0.0",
+                        "Deletes all keys of the selected database.",
+                        call -> flush(call, List.of(call.cache()))));
     }
 
     // ---- SCAN
@@ -363,12 +378,20 @@ public final class ScanCommands implements CommandGroup {
                 .begin();
     }
 
-    private void flush(CommandCall call) {
+    private void flush(CommandCall call, List<CacheSettings> caches) {
         CommandRequest request = call.request();
         if (request.size() > 2 || (request.size() == 2 && !request.is(1, "ASYNC") && !request.is(1, "SYNC"))) {
             throw CommandRefusal.syntax();
         }
-        keyspace.clear(call, () -> call.answer(Reply.OK));
+        clear(call, caches.iterator());
+    }
+
+    private void clear(CommandCall call, Iterator<CacheSettings> caches) {
+        if (caches.hasNext()) {
+            keyspace.clear(call.part(caches.next(), call::answer), () -> clear(call, caches));
+        } else {
+            call.answer(Reply.OK);
+        }
     }
 
     // ---- RANDOMKEY

@@ -104,7 +104,7 @@ final class TransactionCommandsTest {
                 > INCR {a}1
                 QUEUED
                 > EXEC
-                [2]
+                nil
                 > WATCH {a}1
                 OK
                 > UNWATCH

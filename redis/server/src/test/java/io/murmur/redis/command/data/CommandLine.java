@@ -3,10 +3,12 @@ package io.murmur.redis.command.data;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.connection.TransactionCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
+import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.HeldKeyspace;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Waiters;
@@ -24,6 +26,7 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.netty.channel.DefaultEventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -55,10 +58,16 @@ public final class CommandLine {
 
     private CommandLine(HeldKeyspace keyspace, CacheSettings cache) {
         this.keyspace = keyspace;
-        Keyspace keys = new CallKeyspace(keyspace);
+        Databases databases = new Databases(
+                Caches.of(Map.of(cache.name(), cache)),
+                name -> {
+                    throw new AssertionError("HeldKeyspace has only one database");
+                },
+                (selected, key) -> selected);
+        Keyspace keys = new CallKeyspace(keyspace, databases);
         List<CommandGroup> groups =
                 new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.lookingAlways(keys)));
-        groups.addAll(DataCommands.of(keys, MAX_BYTES, new Waiters(), key -> -1, new Random(3)));
+        groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, new Waiters(), key -> -1, new Random(3)));
         commands = new Commands(groups);
         session = new ClientSession(1, new DefaultEventLoop(), cache, new NoLine() {
             @Override

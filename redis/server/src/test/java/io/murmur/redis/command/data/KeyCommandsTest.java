@@ -55,7 +55,7 @@ final class KeyCommandsTest {
                 -1
                 > COPY a b DB 0 REPLACE
                 1
-                > COPY a b DB 1
+                > COPY a b DB 16
                 (error) ERR DB index is out of range
                 > COPY a b FOO
                 (error) ERR syntax error

@@ -1,0 +1,141 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Database;
+import io.murmur.model.ring.Caches;
+import io.murmur.redis.resp.CommandRefusal;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.security.Right;
+import io.murmur.security.User;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Maps the numbered databases of Redis to caches (see {@link Database}). Thread-safe.
+ *
+ * <p>The first command that accesses a database's keys creates its cache. {@code SELECT} does not, because it must
+ * succeed even while the cluster is unavailable: some clients ignore its error and then flush the wrong database.
+ */
+public final class Databases {
+
+    private final Caches caches;
+    private final Function<String, CompletableFuture<Optional<String>>> creator;
+    private final BiFunction<CacheSettings, byte[], CacheSettings> router;
+    private final Map<String, CompletableFuture<Optional<String>>> creations = new ConcurrentHashMap<>();
+
+    /**
+     * @param creator see {@link io.murmur.redis.backend.ClusterBackend#createDatabase}
+     * @param router returns the cache of a key for a connection that has selected the given cache
+     */
+    public Databases(
+            Caches caches,
+            Function<String, CompletableFuture<Optional<String>>> creator,
+            BiFunction<CacheSettings, byte[], CacheSettings> router) {
+        this.caches = caches;
+        this.creator = creator;
+        this.router = router;
+    }
+
+    /**
+     * Returns another database of the cache that a connection has selected.
+     *
+     * @throws CommandRefusal if there is no database of this index
+     */
+    public CacheSettings get(CacheSettings selected, long index) {
+        if (index < 0 || index >= Database.COUNT) {
+            throw new CommandRefusal("ERR DB index is out of range");
+        }
+        String name = Database.of(selected.name()).sibling((int) index).cache();
+        if (!CacheSettings.isValidName(name)) {
+            throw new CommandRefusal(
+                    "ERR the name '" + name + "' is too long for a database; use a cache with a shorter name");
+        }
+        CacheSettings cache = caches.getOrUnusedDatabase(name);
+        return cache == null ? selected.withName(name) : cache;
+    }
+
+    /**
+     * Returns the cache to which {@code MOVE} or {@code COPY} writes a key.
+     *
+     * @throws CommandRefusal if the command may not write to the database of this index
+     */
+    public CacheSettings destination(CommandCall call, long index, byte[] key) {
+        if (isCurrent(call, index)) {
+            return call.cache();
+        }
+        return writable(call, router.apply(get(call.session().cache(), index), key));
+    }
+
+    /**
+     * Returns whether a command runs in the database of this index.
+     *
+     * @throws CommandRefusal if it does not and is part of a script
+     */
+    public static boolean isCurrent(CommandCall call, long index) {
+        boolean isCurrent = Database.of(call.cache().name()).index() == index;
+        if (!isCurrent && call.isStaged()) {
+            throw new CommandRefusal("ERR a script can access only the database in which it was started");
+        }
+        return isCurrent;
+    }
+
+    /** Returns whether a {@code MOVE} or {@code COPY} names a database other than {@code cache}. */
+    public static boolean leaves(CacheSettings cache, CommandRequest request) {
+        if (request.name().equals("copy")) {
+            String current = Integer.toString(Database.of(cache.name()).index());
+            return IntStream.range(3, request.size() - 1)
+                    .anyMatch(place ->
+                            request.is(place, "DB") && !request.text(place + 1).equals(current));
+        }
+        return request.name().equals("move");
+    }
+
+    /**
+     * Returns the databases that {@code FLUSHALL} clears.
+     *
+     * @throws CommandRefusal if the user may not write to one of them
+     */
+    public List<CacheSettings> allWritable(CommandCall call) {
+        return caches.databases(call.cache().name()).stream()
+                .map(cache -> writable(call, cache))
+                .toList();
+    }
+
+    private static CacheSettings writable(CommandCall call, CacheSettings cache) {
+        User user = call.session().user();
+        if (user != null && !user.may(Right.WRITE, cache.name())) {
+            throw new CommandRefusal(
+                    "NOPERM User " + user.name() + " has no right to write cache '" + cache.name() + "'");
+        }
+        return cache;
+    }
+
+    /** Returns whether the database of a command has yet to be created. */
+    boolean isUnused(CommandCall call) {
+        return caches.unusedDatabase(call.cache().name()) != null;
+    }
+
+    /** Creates the database of a command and runs {@code callback} on the connection's loop, or answers with an error. */
+    void create(CommandCall call, Runnable callback) {
+        String name = call.cache().name();
+        CompletableFuture<Optional<String>> creation = creations.computeIfAbsent(name, creator);
+        creation.thenAcceptAsync(
+                failure -> call.goOn(() -> {
+                    creations.remove(name, creation);
+                    // The creation also fails if another node was first.
+                    if (failure.isPresent() && isUnused(call)) {
+                        throw new CommandRefusal("CLUSTERDOWN cache '" + name
+                                + "' could not be created for this database: " + failure.get());
+                    }
+                    callback.run();
+                }),
+                call.session().loop());
+    }
+}
