@@ -7,8 +7,8 @@ import io.murmur.protocol.wire.WireWriter;
 /** Encodes and decodes {@link ClockMessage}s. */
 final class ClockCodec {
 
-    private static final int PROBE = 100;
-    private static final int READING = 101;
+    private static final int PROBE = 110;
+    private static final int READING = 111;
 
     private ClockCodec() {}
 
