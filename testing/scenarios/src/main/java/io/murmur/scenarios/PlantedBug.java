@@ -776,23 +776,13 @@ enum PlantedBug {
 
                 @Override
                 public Uses uses() {
-                    return new Uses() {
+                    return new AlteredUses(storage.uses()) {
                         @Override
                         public void find(String cache, long upToTimestamp, int most, Consumer<List<Used>> then) {
                             storage.uses().find(cache, upToTimestamp, most, used -> {
                                 used.forEach(one -> renew(one.key()));
                                 then.accept(List.of());
                             });
-                        }
-
-                        @Override
-                        public Used of(Key key) {
-                            return storage.uses().of(key);
-                        }
-
-                        @Override
-                        public void set(Used used) {
-                            storage.uses().set(used);
                         }
                     };
                 }
@@ -808,6 +798,37 @@ enum PlantedBug {
                                     ignored -> {});
                         }
                     });
+                }
+            };
+        }
+    },
+
+    /** An eviction skips the renewal of used values if many values have arrived since the previous eviction. */
+    SKIP_RENEWALS_WHEN_BEHIND(Scenario.BOUNDED) {
+        @Override
+        Storage inStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                private static final int MAX_BACKLOG = 150;
+                private boolean hasEvicted;
+                private int backlog;
+
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> then) {
+                    backlog += hasEvicted && !ClearMark.isKey(key) ? 1 : 0;
+                    storage.write(key, cell, durability, then);
+                }
+
+                @Override
+                public Uses uses() {
+                    return new AlteredUses(storage.uses()) {
+                        @Override
+                        public void find(String cache, long upToTimestamp, int most, Consumer<List<Used>> then) {
+                            Uses known = backlog > MAX_BACKLOG ? Uses.NONE : storage.uses();
+                            hasEvicted = true;
+                            backlog = 0;
+                            known.find(cache, upToTimestamp, most, then);
+                        }
+                    };
                 }
             };
         }
@@ -1345,6 +1366,25 @@ enum PlantedBug {
 
     private static Level count(int owners) {
         return new Level.Count(Math.max(1, owners));
+    }
+
+    /** Delegates all methods except {@link #find}. */
+    private abstract static class AlteredUses implements Uses {
+        private final Uses uses;
+
+        AlteredUses(Uses uses) {
+            this.uses = uses;
+        }
+
+        @Override
+        public Used of(Key key) {
+            return uses.of(key);
+        }
+
+        @Override
+        public void set(Used used) {
+            uses.set(used);
+        }
     }
 
     /** A storage that does all but its writes as another does. */

@@ -54,6 +54,8 @@ class MutantsTest {
                 PlantedBug.USE_THE_SYSTEM_CLOCK,
                 PlantedBug.AGREE_WITH_EVERY_CLOCK,
                 PlantedBug.IGNORE_HIGH_WATER_MARKS,
+                // Killed by HotKeysTest.
+                PlantedBug.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
                 // Killed by DurablePromiseTest.

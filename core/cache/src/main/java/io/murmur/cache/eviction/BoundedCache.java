@@ -9,8 +9,8 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** A shard's part of a cache with a budget, its own or the node's: how much there is of it, and its evictions, one at a time. On the shard's thread. */
@@ -22,10 +22,19 @@ final class BoundedCache {
     /** Share of a cache that goes by age at a time, at most. */
     private static final double MAX_SHARE = 0.5;
 
-    /** So long past the budget, a node evicts in place of others; so far past it as well, what has been used goes too. */
+    /** After this time over its limit, a node also evicts in partitions of which it is not the first replica. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
+    /** Above this multiple of the limit, eviction is urgent and renews only the most used values. */
     private static final double URGENT = 1.5;
+
+    /** An urgent eviction may renew this many values, or {@link #URGENT_RENEWAL_SHARE} of the capacity if that is more. */
+    private static final int URGENT_RENEWALS = 1024;
+
+    private static final double URGENT_RENEWAL_SHARE = 0.1;
+
+    /** If no urgent eviction completes for this time, for example without a quorum, one runs without renewals. */
+    private static final long STUCK_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** A cache that is far past a budget which was lowered may grow so much while it is evicted from. */
     private static final double MAX_GROWTH = 1.1;
@@ -71,6 +80,13 @@ final class BoundedCache {
 
     private long endedNanos;
 
+    private boolean isUrgent;
+    private boolean isRenewing;
+    private int maxRenewals;
+
+    /** When eviction became urgent, or an eviction by age last completed in all its partitions. */
+    private long progressNanos;
+
     BoundedCache(CacheSettings settings, QuorumEnvironment environment, Evictions evictions) {
         this.settings = settings;
         this.environment = environment;
@@ -113,9 +129,9 @@ final class BoundedCache {
         return nowNanos() - singlyNanos < PATIENCE_NANOS;
     }
 
-    /** Returns whether values go one by one, and it was past its budget of late all the same. */
+    /** Returns whether eviction is urgent, or single evictions have recently failed to keep the cache within its limit. */
     boolean isBehind() {
-        return isEvictedSingly() && nowNanos() - pastNanos < PATIENCE_NANOS;
+        return isUrgent || (isEvictedSingly() && nowNanos() - pastNanos < PATIENCE_NANOS);
     }
 
     void measure(ShardSample.Found found) {
@@ -198,13 +214,17 @@ final class BoundedCache {
             pastNanos = nowNanos();
         }
         boolean isForAll = nowNanos() - withinNanos > PATIENCE_NANOS;
-        boolean isUrgent = isForAll && used > URGENT;
+        if (!isUrgent) {
+            progressNanos = nowNanos();
+        }
+        isUrgent = isForAll && used > URGENT;
         boolean isBusy = underWay > 0 || endedNanos - sampledNanos > 0;
         if (used <= EvictionChoice.MAX_USED || (isBusy && !isUrgent)) {
             return;
         }
         EvictionChoice.Sample sample =
                 sample(found, node, found.isWhole() ? !isForAll : nowNanos() - withinNanos < PAUSE_NANOS);
+        maxRenewals = isUrgent ? maxUrgentRenewals(sample, used) : Integer.MAX_VALUE;
         EvictionChoice choice = EvictionChoice.of(settings.budget().eviction(), sample, used, this::isOnProbation);
         BitSet slots = evictions.slots(settings, isForAll);
         if (!isBusy && !choice.singles().isEmpty()) {
@@ -212,15 +232,15 @@ final class BoundedCache {
                     .filter(value -> slots.get(value.key().slot()))
                     .toList());
         }
-        if (choice.shareByAge() > 0 && nowNanos() - byAgeNanos >= PAUSE_NANOS) {
+        if (choice.shareByAge() > 0 && nowNanos() - byAgeNanos >= PAUSE_NANOS && (!isRenewing || isStuck())) {
             // What has been used stays, so more has to be chosen than has to go.
-            double share = Math.min(MAX_SHARE, choice.shareByAge() / (isUrgent ? 1 : 1 - stayed));
+            double share = Math.min(MAX_SHARE, choice.shareByAge() / (1 - stayed));
             long youngest = Version.before(environment.clock().wallMillis() - YOUNGEST_MILLIS)
                     .timestamp();
             List<Value> going = sample.oldest(share).stream()
                     .filter(value -> Long.compareUnsigned(value.timestamp(), youngest) <= 0)
                     .toList();
-            evictByAge(going, slots, found, isUrgent);
+            evictByAge(going, slots, found);
             if (!found.isWhole() && sample.values().size() < SURE) {
                 // Such samples would take many looks to show what goes now, and each look would evict again.
                 double left = 1 - Math.min(sample.shareOf(going), choice.shareByAge());
@@ -228,6 +248,22 @@ final class BoundedCache {
                 bytes *= left;
             }
         }
+    }
+
+    private boolean isStuck() {
+        return nowNanos() - progressNanos > STUCK_NANOS;
+    }
+
+    /** Limits renewals so that they finish soon, and keep less than the amount by which the cache exceeds its limit. */
+    private int maxUrgentRenewals(EvictionChoice.Sample sample, double used) {
+        List<Value> hot = sample.values().stream()
+                .filter(value -> environment.storage().uses().of(value.key()).uses() > 0)
+                .toList();
+        double relativeSize =
+                hot.isEmpty() ? 1 : sample.shareOf(hot) * sample.values().size() / hot.size();
+        double capacity = entries / used;
+        return (int) Math.min(
+                (URGENT - 1) * capacity / relativeSize, Math.max(URGENT_RENEWALS, URGENT_RENEWAL_SHARE * capacity));
     }
 
     private EvictionChoice.Sample sample(ShardSample.Found found, NodeUse node, boolean isEnough) {
@@ -256,11 +292,14 @@ final class BoundedCache {
         singlyNanos = nowNanos();
         if (!values.isEmpty()) {
             underWay++;
-            evictions.evictEach(values, gone -> ended(gone, values.getLast().timestamp()));
+            evictions.evictEach(
+                    values,
+                    value -> !settings.budget().eviction().isByUse() || isOnProbation(value),
+                    gone -> ended(gone, values.getLast().timestamp()));
         }
     }
 
-    private void evictByAge(List<Value> going, BitSet ownSlots, ShardSample.Found found, boolean isUrgent) {
+    private void evictByAge(List<Value> going, BitSet ownSlots, ShardSample.Found found) {
         int[] ownOnes = going.stream()
                 .mapToInt(value -> value.key().slot())
                 .filter(ownSlots::get)
@@ -280,23 +319,32 @@ final class BoundedCache {
         boolean areFew = found.isWhole() && found.ghosts().getOrDefault(settings.name(), 0) <= entries;
         BitSet slots = areFew ? IntStream.of(ownOnes).collect(BitSet::new, BitSet::set, BitSet::or) : ownSlots;
         CacheSettings chosenBy = settings;
-        IntConsumer evictTheRest = renewed -> {
+        Consumer<Evictions.Renewals> evictTheRest = renewals -> {
+            BitSet safe = new BitSet();
             // By another budget or another policy these values may have to stay.
-            boolean isStillSo = chosenBy.equals(settings);
-            if (isStillSo) {
-                evictions.evictByAge(settings, upTo, slots);
+            if (chosenBy.equals(settings)) {
+                safe.or(slots);
+                safe.andNot(renewals.failedSlots());
             }
-            stayed = (stayed + Math.min(MAX_STAYED, renewed / chosen)) / 2;
-            ended(isStillSo ? Math.round(chosen) - renewed : 0, upTo);
+            evictions.evictByAge(settings, upTo, safe);
+            if (safe.equals(slots)) {
+                progressNanos = nowNanos();
+            }
+            stayed = (stayed + Math.min(MAX_STAYED, renewals.renewed() / chosen)) / 2;
+            ended(Math.round(chosen * safe.cardinality() / slots.cardinality()) - renewals.renewed(), upTo);
         };
         byAgeNanos = nowNanos();
         underWay++;
-        if (isUrgent) {
-            evictTheRest.accept(0);
+        if (isStuck()) {
+            evictTheRest.accept(new Evictions.Renewals(0, new BitSet()));
         } else {
             boolean isMainQueue = settings.budget().eviction() == CacheBudget.Eviction.LFU
                     && EvictionChoice.areOfMainQueue(going, this::isOnProbation);
-            evictions.renewUsed(settings, upTo, slots, isMainQueue, evictTheRest);
+            isRenewing = true;
+            evictions.renewUsed(settings, upTo, slots, isMainQueue, () -> maxRenewals, renewals -> {
+                isRenewing = false;
+                evictTheRest.accept(renewals);
+            });
         }
     }
 

@@ -40,6 +40,7 @@ final class EvictionSchedule {
     private final BudgetShares shares;
     private final Map<String, BoundedCache> caches = new TreeMap<>();
     private boolean hasBegun;
+    private long lastSampleNanos;
 
     /** Where the next look begins, if not anywhere. */
     private OptionalInt crowdedSlot = OptionalInt.empty();
@@ -113,7 +114,11 @@ final class EvictionSchedule {
                     if (found != null) {
                         check(found, startNanos, partitions(ring));
                     }
-                    environment.timers().after(pause(environment.clock().monotonicNanos() - startNanos), this::look);
+                    long tookNanos = environment.clock().monotonicNanos() - startNanos;
+                    // The shorter of two durations, so that a stall during one sample does not multiply into a long
+                    // pause.
+                    environment.timers().after(pause(Math.min(tookNanos, lastSampleNanos)), this::look);
+                    lastSampleNanos = tookNanos;
                 });
     }
 

@@ -16,11 +16,14 @@ import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Iterator;
+import java.util.Comparator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,9 @@ final class Evictions {
 
     /** At a time; what is used beyond them goes. */
     private static final int MAX_FOUND = 150_000;
+
+    /** Leaves room to count the next read, so that {@link SharedUses} reports it to the replicas whose count the renewal has reset. */
+    private static final int MAX_USES_AFTER_RENEWAL = Uses.MAX_USES - 2;
 
     private static final byte[] NOTHING = {};
 
@@ -97,22 +103,34 @@ final class Evictions {
     }
 
     /**
-     * Evicts these very values.
+     * Evicts individual values.
      *
-     * @param then told how many have gone
+     * @param isStillChosen checked just before each eviction, which may be long after the value was chosen
+     * @param then receives the number of evicted values
      */
-    void evictEach(List<Value> values, IntConsumer then) {
-        new InTurn<>(values, this::evict, then).begin();
+    void evictEach(List<Value> values, Predicate<Value> isStillChosen, IntConsumer then) {
+        new InTurn<>(
+                        values,
+                        () -> Integer.MAX_VALUE,
+                        (value, done) -> {
+                            if (isStillChosen.test(value)) {
+                                evict(value, done);
+                            } else {
+                                done.accept(Outcome.UNCHANGED);
+                            }
+                        },
+                        then)
+                .begin();
     }
 
-    private void evict(Value value, Consumer<Boolean> then) {
+    private void evict(Value value, Consumer<Outcome> then) {
         change(
                 value.key(),
                 (current, wallMillis) -> current != null
                                 && current.version().timestamp() == value.timestamp()
                                 && mayEvict(value.key(), current)
-                        ? new ChangeFunction.Step.Put<>(NOTHING, Cell.ghostExpiry(current.version()), true)
-                        : new ChangeFunction.Step.Keep<>(false),
+                        ? new ChangeFunction.Step.Put<>(NOTHING, Cell.ghostExpiry(current.version()), Outcome.CHANGED)
+                        : new ChangeFunction.Step.Keep<>(Outcome.UNCHANGED),
                 then);
     }
 
@@ -125,19 +143,47 @@ final class Evictions {
     }
 
     /**
-     * Writes anew what is as old as a timestamp in these slots, and has been used.
+     * Result of {@link #renewUsed}.
+     *
+     * @param renewed the number of values that got a new version
+     * @param failedSlots all slots of the partitions in which a renewal failed; an eviction by age there would remove a used value
+     */
+    record Renewals(int renewed, BitSet failedSlots) {}
+
+    /**
+     * Gives a new version to the used values in {@code slots} that are not newer than a timestamp, the most used first.
      *
      * @param isMainQueue whether they have outlived the values that came with them and were never used
-     * @param then told how many values got another round
+     * @param limit the maximum number of renewals; may change while they run
      */
-    void renewUsed(CacheSettings cache, long upToTimestamp, BitSet slots, boolean isMainQueue, IntConsumer then) {
+    void renewUsed(
+            CacheSettings cache,
+            long upToTimestamp,
+            BitSet slots,
+            boolean isMainQueue,
+            IntSupplier limit,
+            Consumer<Renewals> then) {
         environment.storage().uses().find(cache.name(), upToTimestamp, MAX_FOUND, found -> {
             List<Uses.Used> own = found.stream()
                     .filter(used -> slots.get(used.key().slot()) && rounds(used, isMainQueue) > 0)
+                    .sorted(Comparator.comparingInt(Uses.Used::uses).reversed())
                     .toList();
-            new InTurn<>(own, (used, done) -> renew(used.key(), upToTimestamp, rounds(used, isMainQueue), done), then)
-                    .begin();
+            BitSet failedSlots = new BitSet();
+            BiConsumer<Uses.Used, Consumer<Outcome>> work =
+                    (used, done) -> renew(used.key(), upToTimestamp, rounds(used, isMainQueue), outcome -> {
+                        if (outcome == Outcome.FAILED) {
+                            addPartition(used.key(), failedSlots);
+                        }
+                        done.accept(outcome);
+                    });
+            new InTurn<>(own, limit, work, renewed -> then.accept(new Renewals(renewed, failedSlots))).begin();
         });
+    }
+
+    private void addPartition(Key key, BitSet slots) {
+        Ring ring = environment.ring().current();
+        int firstSlot = ring.firstSlot(ring.partitionOf(key.slot()));
+        slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
     }
 
     /** Each use buys a round, but for the one that has taken a value out of the small queue. */
@@ -145,25 +191,26 @@ final class Evictions {
         return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
     }
 
-    private void renew(Key key, long upToTimestamp, int rounds, Consumer<Boolean> then) {
+    private void renew(Key key, long upToTimestamp, int rounds, Consumer<Outcome> then) {
         change(
                 key,
                 new Renewal(upToTimestamp),
                 // The others may have answered first. A read waits for the own write, which forgets all uses.
-                isDone -> environment.storage().read(key, ignored -> {
-                    environment.storage().uses().set(new Uses.Used(key, rounds - 1, true));
-                    then.accept(isDone);
+                outcome -> environment.storage().read(key, ignored -> {
+                    int left = outcome == Outcome.FAILED ? rounds : Math.min(rounds - 1, MAX_USES_AFTER_RENEWAL);
+                    environment.storage().uses().set(new Uses.Used(key, left, true));
+                    then.accept(outcome);
                 }));
     }
 
     /** Gives a value a new version, unless it is already newer than a timestamp. */
-    private record Renewal(long upToTimestamp) implements ChangeFunction<Boolean> {
+    private record Renewal(long upToTimestamp) implements ChangeFunction<Outcome> {
 
         @Override
-        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
             return current != null && Long.compareUnsigned(current.version().timestamp(), upToTimestamp) <= 0
-                    ? new Step.Put<>(current.value(), current.expiresAtMillis(), true)
-                    : new Step.Keep<>(false);
+                    ? new Step.Put<>(current.value(), current.expiresAtMillis(), Outcome.CHANGED)
+                    : new Step.Keep<>(Outcome.UNCHANGED);
         }
 
         @Override
@@ -172,28 +219,39 @@ final class Evictions {
         }
     }
 
-    /** Changes a key, unless its value is known to be gone, and tells whether it was changed. */
-    private void change(Key key, ChangeFunction<Boolean> change, Consumer<Boolean> then) {
+    private enum Outcome {
+        CHANGED,
+        UNCHANGED,
+        FAILED
+    }
+
+    /** Changes a key atomically, unless its value is known to be gone. */
+    private void change(Key key, ChangeFunction<Outcome> change, Consumer<Outcome> then) {
         Storage.ReadOutcome.Found here = environment.storage().readAtOnce(key);
         if (here != null && Cell.visible(here.cell(), environment.clock().wallMillis()) == null) {
-            then.accept(false);
+            then.accept(Outcome.UNCHANGED);
             return;
         }
         quorum.changeInBackground(
-                key, change, outcome -> then.accept(outcome instanceof CasOutcome.Done<Boolean> done && done.answer()));
+                key,
+                change,
+                outcome ->
+                        then.accept(outcome instanceof CasOutcome.Done<Outcome> done ? done.answer() : Outcome.FAILED));
     }
 
     /** Work on many values, some at a time, behind whatever else there is to do. */
     private final class InTurn<T> {
 
-        private final Iterator<T> left;
-        private final BiConsumer<T, Consumer<Boolean>> work;
+        private final ListIterator<T> left;
+        private final IntSupplier limit;
+        private final BiConsumer<T, Consumer<Outcome>> work;
         private final IntConsumer then;
         private int workers = AT_ONCE;
         private int changed;
 
-        InTurn(List<T> all, BiConsumer<T, Consumer<Boolean>> work, IntConsumer then) {
-            this.left = all.iterator();
+        InTurn(List<T> all, IntSupplier limit, BiConsumer<T, Consumer<Outcome>> work, IntConsumer then) {
+            this.left = all.listIterator();
+            this.limit = limit;
             this.work = work;
             this.then = then;
         }
@@ -205,9 +263,9 @@ final class Evictions {
         }
 
         private void next() {
-            if (left.hasNext()) {
-                work.accept(left.next(), isChanged -> {
-                    changed += isChanged ? 1 : 0;
+            if (left.hasNext() && left.nextIndex() < limit.getAsInt()) {
+                work.accept(left.next(), outcome -> {
+                    changed += outcome == Outcome.CHANGED ? 1 : 0;
                     environment.timers().after(Duration.ZERO, this::next);
                 });
             } else if (--workers == 0) {

@@ -10,21 +10,40 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
+import java.time.Duration;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses of values, as far as owners have to hear of them to evict the right ones. A read asks some owners, and only those count it. So the others are asked for a digest as
- * well, which nobody waits for. Owners count few uses, so that is needed for the first few reads of a value. A coordinator that is no owner cannot tell which those are, and tells the
- * first living owner alone, which evicts. On the shard's thread.
+ * Reports reads to the replicas that a read did not ask, because any replica may evict a value from all of them. The
+ * report is a digest request whose reply is ignored.
+ *
+ * <p>A coordinator that is a replica reports every read until its own counter is saturated. Any other coordinator reports
+ * every read to the first live replica, which normally evicts. In addition, both remind all replicas of each value once
+ * per second, since a renewal, a restart or a lost message leaves a replica without the count.
+ *
+ * <p>Use it only on the shard's thread.
  */
 final class SharedUses {
 
-    /** Of later reads one in so many is told of: an owner that has restarted knows no uses. */
-    private static final int REMIND_EVERY = 64;
+    private static final Duration REMINDER_PERIOD = Duration.ofSeconds(1);
+
+    /** Maximum number of reminders per period. Frequently read values are the most likely to get one. */
+    private static final int MAX_REMINDERS = 1024;
+
+    private static final int HASH_BITS = 16;
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final ReplicaPlans plans;
+
+    /** Hashes of the values that had a reminder in this period. */
+    private final BitSet reminded = new BitSet();
+
+    private int reminders;
+
+    /** Changes in each period, so that two values do not keep colliding. */
+    private long hashMultiplier;
 
     SharedUses(QuorumEnvironment environment, QuorumSettings settings, ReplicaPlans plans) {
         this.environment = environment;
@@ -42,10 +61,15 @@ final class SharedUses {
             return;
         }
         int alive = plans.alive(plan);
-        int unaware = (plan.self() < 0 ? Integer.lowestOneBit(alive) : alive & ~(1 << plan.self())) & ~asked;
-        if (unaware == 0
-                || (environment.storage().uses().of(key).uses() == Uses.MAX_USES
-                        && environment.random().nextInt(REMIND_EVERY) != 0)) {
+        int unaware = (plan.self() < 0 ? alive : alive & ~(1 << plan.self())) & ~asked;
+        if (unaware != 0 && !takeReminder(key, found)) {
+            if (plan.self() < 0) {
+                unaware &= Integer.lowestOneBit(alive);
+            } else if (environment.storage().uses().of(key).uses() == Uses.MAX_USES) {
+                unaware = 0;
+            }
+        }
+        if (unaware == 0) {
             return;
         }
         long deadlineNanos =
@@ -60,6 +84,26 @@ final class SharedUses {
                                         environment.calls().nextId(), plan.epoch(), deadlineNanos, key));
             }
         }
+    }
+
+    /** Returns whether a reminder is due for this version of the key, and if so counts it. */
+    private boolean takeReminder(Key key, Cell value) {
+        if (reminders == MAX_REMINDERS) {
+            return false;
+        }
+        if (reminders == 0) {
+            reminded.clear();
+            hashMultiplier = environment.random().nextLong() | 1;
+            environment.timers().after(REMINDER_PERIOD, () -> reminders = 0);
+        }
+        int hash =
+                (int) (((key.hashCode() + value.version().timestamp()) * hashMultiplier) >>> (Long.SIZE - HASH_BITS));
+        if (reminded.get(hash)) {
+            return false;
+        }
+        reminded.set(hash);
+        reminders++;
+        return true;
     }
 
     private static boolean isEvictedByUse(Caches caches, Key key) {

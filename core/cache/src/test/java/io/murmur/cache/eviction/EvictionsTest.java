@@ -37,8 +37,9 @@ class EvictionsTest {
     private static final Duration TWO_LOOKS = Duration.ofMillis(2_500);
     private static final int VALUES = 4;
 
-    private final CacheBench bench =
-            new CacheBench(Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", small()), Bench.SHARD));
+    private final CacheBench bench = new CacheBench(
+            Layouts.ring(3),
+            settings -> Bench.withBackgroundRepairShare(QuorumSettings.of(Map.of("small", small()), Bench.SHARD), 0));
 
     private static CacheSettings small() {
         return CacheSettings.named("small")
@@ -163,6 +164,51 @@ class EvictionsTest {
 
         assertThat(bench.lastTo(SECOND, PeerRequest.Prepare.class).key()).isEqualTo(used);
         assertThat(marksTo(SECOND)).isEmpty();
+    }
+
+    @Test
+    void failedRenewalProtectsItsPartitionUntilEvictionIsStuck() {
+        Key used = hold(SELF).get(0);
+        int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(used.slot()));
+        Key mark = ClearMark.key("small", firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
+        bench.storage.used.add(new Uses.Used(used, 1, true));
+        look();
+
+        // The other replicas never answer, so each renewal times out.
+        bench.pass(Duration.ofSeconds(25));
+        assertThat(bench.storage.held).doesNotContainKey(mark);
+
+        bench.pass(Duration.ofSeconds(10));
+        assertThat(bench.storage.held).containsKey(mark);
+    }
+
+    @Test
+    void urgentEvictionRenewsOnlyTheMostUsedValues() {
+        List<Key> keys = hold(SELF);
+        look();
+        bench.pass(TWO_LOOKS);
+
+        bench.storage.used.add(new Uses.Used(keys.get(0), 1, true));
+        bench.storage.used.add(new Uses.Used(keys.get(1), Uses.MAX_USES, true));
+        bench.pass(Duration.ofMillis(1_100));
+
+        assertThat(bench.sentTo(SECOND, PeerRequest.Prepare.class))
+                .extracting(PeerRequest.Prepare::key)
+                .containsOnly(keys.get(1));
+    }
+
+    @Test
+    void remindsReplicasOfHotValueOncePerSecond() {
+        Key key = hold(SECOND).get(0);
+        bench.storage.isInMemory = true;
+        bench.storage.used.add(new Uses.Used(key, Uses.MAX_USES, true));
+
+        for (int read = 1; read <= 25; read++) {
+            bench.call(new ClientRequest.Get(read, 1, bench.inFiveSeconds(), key, Level.ONE));
+            bench.pass(Duration.ofMillis(100));
+        }
+
+        assertThat(bench.sentTo(THIRD, PeerRequest.ReadDigest.class)).hasSize(3);
     }
 
     @Test

@@ -126,7 +126,9 @@ public final class RowCache {
             if (rows.uses(oldest) > 0 && rounds < MAX_ROUNDS && index.has(oldest, hash)) {
                 rounds++;
                 int again = main.addCopy(oldest, Rows.IN_MAIN);
-                rows.setUses(again, fromSmall ? 0 : rows.uses(oldest) - 1, true);
+                // A saturated counter keeps one use on promotion: with none, a bounded cache could evict the hot value.
+                int uses = rows.uses(oldest);
+                rows.setUses(again, fromSmall ? uses / Uses.MAX_USES : uses - 1, true);
                 index.replace(oldest, again, hash);
             } else if (index.remove(oldest, hash) && fromSmall) {
                 remember(hash);

@@ -2,6 +2,7 @@ package io.murmur.storage.rowcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Uses;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -92,6 +93,19 @@ class RowCacheTest {
             held += cell == null ? 0 : number(i).bytes().length + ((Cell.Live) cell).value().length;
         }
         assertThat(hot.bytes()).isGreaterThanOrEqualTo(held);
+    }
+
+    @Test
+    void hotValueStillCountsAsUsedAfterPromotion() {
+        RowCache cache = new RowCache(100_000, new PackedCells());
+        cache.put(number(0), live(100));
+        cache.setUses(new Uses.Used(number(0), Uses.MAX_USES, false));
+
+        for (int i = 1; i < 2_000; i++) {
+            cache.put(number(i), live(100));
+        }
+
+        assertThat(cache.uses(number(0))).isEqualTo(new Uses.Used(number(0), 1, true));
     }
 
     @Test
