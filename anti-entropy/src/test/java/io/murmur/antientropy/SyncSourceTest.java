@@ -375,9 +375,9 @@ class SyncSourceTest {
         assertThat(all.heads()).extracting(SyncReply.Head::key).isEqualTo(inOrder);
         assertThat(all.heads())
                 .contains(
-                        new SyncReply.Head(one, storage.held.get(one).version(), Cell.NEVER),
-                        new SyncReply.Head(two, storage.held.get(two).version(), 0),
-                        new SyncReply.Head(three, storage.held.get(three).version(), 77));
+                        new SyncReply.Head(one, storage.held.get(one).version(), Cell.NEVER, false),
+                        new SyncReply.Head(two, storage.held.get(two).version(), 0, false),
+                        new SyncReply.Head(three, storage.held.get(three).version(), 77, false));
 
         SyncReply.HeadsAre first = headsOf(heads(one.cache(), null, 2));
         assertThat(first.heads()).extracting(SyncReply.Head::key).isEqualTo(inOrder.subList(0, 2));

@@ -304,4 +304,13 @@ class RespTogetherTest {
         assertThat(other.ask("EVAL", lock, "1", "lock", "you")).isEqualTo("0");
         assertThat(other.say("HGETALL lock")).isEqualTo("[\"me\", \"1\"]");
     }
+
+    @Test
+    void keysNeverListsAKeyThatAScriptOnlyTested() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            one.send("EVAL", "return redis.call('EXISTS', KEYS[1], KEYS[2])", "2", "{tested}1", "{tested}2");
+            assertThat(other.say("KEYS {tested}*")).isEqualTo("[]");
+            assertThat(one.receive()).isEqualTo("0");
+        }
+    }
 }

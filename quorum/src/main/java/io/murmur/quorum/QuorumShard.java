@@ -83,7 +83,7 @@ public final class QuorumShard {
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
-        this.keyLists = new KeyLists(context);
+        this.keyLists = new KeyLists(context, this::coordinate);
     }
 
     private void sendBatches() {

@@ -16,6 +16,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.quorum.paxos.GroupLock;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.redis.backend.DataBackend;
@@ -154,8 +155,9 @@ public final class DataAdapter implements DataBackend {
         private void visit(Storage.ScanOutcome.Page page) {
             long now = clock.wallMillis();
             for (Storage.Entry entry : page.entries()) {
+                GroupLock lock = GroupLock.of(entry.cell());
                 if (entry.key().cache().equals(cache)
-                        && Cell.visible(entry.cell(), now) != null
+                        && Cell.visible(lock == null ? entry.cell() : lock.former(), now) != null
                         && !visitor.test(entry.key().bytes())) {
                     done.complete(false);
                     return;

@@ -11,6 +11,8 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
@@ -22,8 +24,12 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +50,11 @@ public final class KeyLists {
     private final CallContext context;
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
+    private final BiConsumer<ClientRequest, Consumer<ClientReply>> reads;
 
-    public KeyLists(CallContext context) {
+    /** @param reads coordinates a read, and replies exactly once */
+    public KeyLists(CallContext context, BiConsumer<ClientRequest, Consumer<ClientReply>> reads) {
+        this.reads = reads;
         this.context = context;
         this.environment = context.environment();
         this.settings = context.settings();
@@ -185,7 +194,7 @@ public final class KeyLists {
                 pages.put(from, page);
                 observe(page);
                 if (requirement.isMetByOwners(answered(), placement)) {
-                    end(page());
+                    merge();
                 }
                 return;
             }
@@ -208,11 +217,45 @@ public final class KeyLists {
             }
         }
 
-        private KeysOutcome.Page page() {
+        private void merge() {
+            forget();
             MergedHeads merged = MergedHeads.of(pages.values());
-            return call.changedSinceMillis() == 0
-                    ? merged.live(environment.clock().wallMillis())
-                    : merged.changed(mark(call), call.changedSinceMillis());
+            if (call.changedSinceMillis() == 0) {
+                resolveLocks(merged.live(environment.clock().wallMillis()), merged.locked());
+            } else {
+                end(merged.changed(mark(call), call.changedSinceMillis()));
+            }
+        }
+
+        /**
+         * Reads the locked keys, and ends with the page less those that have no value. A transaction also locks absent
+         * keys, and it is acknowledged before its locks are released, so only a read shows whether such a key exists.
+         */
+        private void resolveLocks(KeysOutcome.Page page, List<Key> locked) {
+            if (locked.isEmpty()) {
+                end(page);
+                return;
+            }
+            Set<Key> live = new LinkedHashSet<>(page.live());
+            Set<Key> unresolved = new HashSet<>(locked);
+            for (Key key : locked) {
+                reads.accept(
+                        new ClientRequest.GetAll(0, 0, call.deadlineNanos(), List.of(key), level, false), reply -> {
+                            ClientReply.Result result =
+                                    ((ClientReply.Many) reply).results().getFirst();
+                            if (result instanceof ClientReply.Failed failed) {
+                                end(new KeysOutcome.Failed(failed.failure()));
+                                return;
+                            }
+                            if (((ClientReply.Value) result).cell() == null) {
+                                live.remove(key);
+                            }
+                            unresolved.remove(key);
+                            if (unresolved.isEmpty()) {
+                                end(new KeysOutcome.Page(List.copyOf(live), page.last()));
+                            }
+                        });
+            }
         }
 
         /** A page that has more has a last key to go on from. */

@@ -64,7 +64,12 @@ record MergedHeads(
         return byVersion > 0 || (byVersion == 0 && a.liveUntilMillis() <= b.liveUntilMillis()) ? a : b;
     }
 
-    /** Returns the keys that hold a value at this moment. */
+    /** Returns the keys whose newest cell is a transaction's lock. */
+    List<Key> locked() {
+        return heads.stream().filter(Head::isLocked).map(Head::key).toList();
+    }
+
+    /** Returns the keys that hold a value or a lock at this moment. */
     KeysOutcome.Page live(long wallMillis) {
         List<Key> live = heads.stream()
                 .filter(head -> cleared == null || head.version().isAfter(cleared))

@@ -5,6 +5,7 @@ import static io.murmur.quorum.Bench.SELF;
 import static io.murmur.quorum.Bench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest.Heads;
@@ -16,6 +17,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Bench;
+import io.murmur.quorum.paxos.GroupLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,11 +61,11 @@ class KeyListsTest {
     }
 
     private static Head live(Key key, long version) {
-        return new Head(key, new Version(version, SELF), Cell.NEVER);
+        return new Head(key, new Version(version, SELF), Cell.NEVER, false);
     }
 
     private static Head dead(Key key, long version) {
-        return new Head(key, new Version(version, SELF), 0);
+        return new Head(key, new Version(version, SELF), 0, false);
     }
 
     private void assertListed(Key... keys) {
@@ -212,5 +214,38 @@ class KeyListsTest {
         bench.shard.keys(
                 new KeysCall("cache", SLOT, SLOT, null, 10, Level.QUORUM, bench.nanos() + 1_000_000_000L, millis),
                 outcomes::add);
+    }
+
+    private void listLockedKey() {
+        list(Level.ALL);
+        Version version = new Version(5, SECOND);
+        Cell lock = new Cell.Live(version, Cell.NEVER, new GroupLock(version, null).value());
+        List.of(SELF, SECOND, THIRD).forEach(node -> answer(node, Head.of(new Storage.Entry(Bench.KEY, lock))));
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void omitsLockedKeyThatTheTransactionLeftAbsent() {
+        listLockedKey();
+        bench.answer(SECOND, null);
+        bench.answer(THIRD, null);
+        assertListed();
+    }
+
+    @Test
+    void listsLockedKeyThatTheTransactionCreated() {
+        Cell created = Bench.live(1, "created");
+        bench.storage.held.put(Bench.KEY, created);
+        listLockedKey();
+        bench.answer(SECOND, created);
+        bench.answer(THIRD, created);
+        assertListed(Bench.KEY);
+    }
+
+    @Test
+    void failsWhenLockedKeyCannotBeRead() {
+        listLockedKey();
+        bench.pass(Duration.ofSeconds(2));
+        assertFailed(Failure.Timeout.class);
     }
 }

@@ -25,11 +25,11 @@ class MergedHeadsTest {
     }
 
     private static Head live(String name, long version) {
-        return new Head(key(name), new Version(version, WRITER), Cell.NEVER);
+        return new Head(key(name), new Version(version, WRITER), Cell.NEVER, false);
     }
 
     private static Head until(String name, long version, long millis) {
-        return new Head(key(name), new Version(version, WRITER), millis);
+        return new Head(key(name), new Version(version, WRITER), millis, false);
     }
 
     private static HeadsAre whole(Head... heads) {

@@ -473,6 +473,23 @@ enum PlantedBug {
         }
     },
 
+    /** Replicas report a transaction's lock to a key listing as if it were a value. */
+    LIST_LOCKS_AS_VALUES {
+        @Override
+        NodeEnvironment inEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(to, message instanceof SyncReply.HeadsAre page ? unlocked(page) : message));
+        }
+
+        private SyncReply unlocked(SyncReply.HeadsAre page) {
+            List<SyncReply.Head> heads = page.heads().stream()
+                    .map(head -> new SyncReply.Head(head.key(), head.version(), head.liveUntilMillis(), false))
+                    .toList();
+            return new SyncReply.HeadsAre(page.id(), page.epoch(), page.cleared(), heads, page.more());
+        }
+    },
+
     /** The digest of a slot stays what it was when one of its cells is overwritten. */
     KEEP_THE_DIGEST_OF_WHAT_WAS_OVERWRITTEN {
         @Override

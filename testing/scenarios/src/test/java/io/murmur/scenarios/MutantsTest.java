@@ -56,6 +56,8 @@ class MutantsTest {
                 PlantedBug.IGNORE_HIGH_WATER_MARKS,
                 // Killed by HotKeysTest.
                 PlantedBug.SKIP_RENEWALS_WHEN_BEHIND,
+                // Killed by LockedKeyListingTest.
+                PlantedBug.LIST_LOCKS_AS_VALUES,
                 // Killed by OldHintTest.
                 PlantedBug.TAKE_A_HINT_OLDER_THAN_THE_PURGE_BOUNDARY,
                 // Killed by DurablePromiseTest.

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.TaggedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
@@ -70,14 +71,16 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * A key, and its cell without its value.
      *
      * @param liveUntilMillis when a value {@linkplain io.murmur.model.Cell.Live#expiresAtMillis expires}; 0 of a tombstone
+     * @param isLocked whether the cell is a transaction's lock, which does not show whether the key has a value
      */
-    record Head(Key key, Version version, long liveUntilMillis) {
+    record Head(Key key, Version version, long liveUntilMillis, boolean isLocked) {
 
         public static Head of(Entry entry) {
-            return new Head(
-                    entry.key(),
-                    entry.cell().version(),
-                    entry.cell() instanceof Cell.Live live ? live.expiresAtMillis() : 0);
+            if (entry.cell() instanceof Cell.Live live) {
+                boolean isLocked = TaggedValue.kindOf(live.value()) == TaggedValue.Kind.LOCK;
+                return new Head(entry.key(), live.version(), live.expiresAtMillis(), isLocked);
+            }
+            return new Head(entry.key(), entry.cell().version(), 0, false);
         }
 
         /** Returns whether it was written, or has expired, at this moment or later, as of now. A {@linkplain Cell#ghostExpiry ghost} counts as the value that it stands for. */

@@ -279,6 +279,7 @@ final class SyncCodec {
                 CellCodec.writeKey(out, head.key());
                 CellCodec.writeVersion(out, head.version());
                 out.writeLong(head.liveUntilMillis());
+                out.writeByte(head.isLocked() ? 1 : 0);
             }
             out.writeByte(m.more() ? 1 : 0);
         } else if (reply instanceof SyncReply.Refused m) {
@@ -316,7 +317,8 @@ final class SyncCodec {
                 int count = in.readCount(Math.min(SyncRequest.MAX_HEADS, in.remaining()));
                 List<Head> heads = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    heads.add(new Head(CellCodec.readKey(in), CellCodec.readVersion(in), in.readLong()));
+                    heads.add(new Head(
+                            CellCodec.readKey(in), CellCodec.readVersion(in), in.readLong(), in.readBoolean()));
                 }
                 yield new SyncReply.HeadsAre(id, epoch, cleared, List.copyOf(heads), in.readBoolean());
             }

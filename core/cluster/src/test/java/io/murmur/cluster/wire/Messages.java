@@ -540,7 +540,7 @@ final class Messages {
                                 longs(),
                                 longs(),
                                 versions().injectNull(0.5),
-                                Combinators.combine(keys(), versions(), longs())
+                                Combinators.combine(keys(), versions(), longs(), more)
                                         .as(SyncReply.Head::new)
                                         .list()
                                         .ofMaxSize(4),

@@ -1,0 +1,78 @@
+package io.murmur.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.Message;
+import io.murmur.quorum.paxos.GroupLock;
+import io.murmur.simulation.ClientEnvironment;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Transcript;
+import io.murmur.simulation.World;
+import io.murmur.simulation.WorldSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Verifies the listing of keys that are still locked by a transaction whose coordinator has died. */
+class LockedKeyListingTest {
+
+    private static final NodeId REPLICA = new NodeId(1, 1);
+    private static final NodeId COORDINATOR = new NodeId(9, 9);
+    private static final Ring RING =
+            RingPlanner.first(16, 1, List.of(new Member(REPLICA, "replica", "host", 7000, "region", "zone", 1)));
+    private static final Key ABSENT = Key.of(ClusterScenario.CACHE.name(), "{slot}absent");
+    private static final Key PRESENT = Key.of(ClusterScenario.CACHE.name(), "{slot}present");
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    @Test
+    void listsOnlyTheKeyThatHasAValue() {
+        assertThat(listLockedKeys(PlantedBug.NONE)).containsExactly(PRESENT);
+    }
+
+    @Test
+    void mutantListsTheAbsentKey() {
+        assertThat(listLockedKeys(PlantedBug.LIST_LOCKS_AS_VALUES)).contains(ABSENT);
+    }
+
+    private static List<Key> listLockedKeys(PlantedBug mutant) {
+        World world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, Memory.BRIEF), Transcript.NONE);
+        world.addNode(REPLICA, "replica");
+        world.publish(RING);
+        List<Message> replies = new ArrayList<>();
+        ClientEnvironment coordinator =
+                world.addClient(COORDINATOR, "coordinator", (from, reply) -> replies.add(reply));
+        world.start(REPLICA);
+        world.run(Duration.ofSeconds(1));
+
+        Version ballot = Version.before(coordinator.clock().wallMillis());
+        long deadline = coordinator.clock().monotonicNanos() + TIMEOUT.toNanos();
+        for (Key key : List.of(ABSENT, PRESENT)) {
+            Cell.Live former = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
+            Cell lock = new Cell.Live(ballot, Cell.NEVER, new GroupLock(ballot, former).value());
+            List<PeerReply.Link> lineage = List.of(new PeerReply.Link(ballot, null, List.of()));
+            coordinator
+                    .network()
+                    .send(REPLICA, new PeerRequest.Accept(1, RING.epoch(), deadline, key, lock, lineage, null));
+        }
+        world.runUntil(() -> replies.size() == 2, TIMEOUT);
+        assertThat(replies).hasSize(2).hasOnlyElementsOfType(PeerReply.Accepted.class);
+
+        List<List<Key>> listings = new ArrayList<>();
+        world.look(
+                REPLICA,
+                process -> process.list(ABSENT.cache(), TIMEOUT, keys -> listings.add(Objects.requireNonNull(keys))));
+        assertThat(world.runUntil(() -> !listings.isEmpty(), TIMEOUT)).isTrue();
+        return listings.getFirst();
+    }
+}
