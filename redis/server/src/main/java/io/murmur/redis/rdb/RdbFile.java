@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File that Redis and Valkey write with {@code BGSAVE}: {@code dump.rdb}. Streams, values of modules and libraries of functions are passed by and counted.
+ * File that Redis and Valkey write with {@code BGSAVE}: {@code dump.rdb}. Streams, arrays, values of modules and libraries of functions are passed by and counted.
  * Blocks; for one thread.
  */
 public final class RdbFile {
@@ -40,6 +40,9 @@ public final class RdbFile {
 
     /** It is kept though others are evicted, since Redis 8.12. */
     private static final int BLESSED = 0xF1;
+
+    /** In Redis 8.6, metadata that modules attach to a key. In Valkey 9, an unfinished slot import. */
+    private static final int METADATA_OR_IMPORT = 0xF3;
 
     private final Summed summed;
     private final RdbReader in;
@@ -113,9 +116,21 @@ public final class RdbFile {
                     leave("libraries of functions");
                 }
                 case MODULE_FIELD -> skipped.module();
+                case METADATA_OR_IMPORT -> {
+                    if (magic.startsWith("VALKEY")) {
+                        throw new DumpException(
+                                "the file was saved during a slot migration and holds only some keys of those slots;"
+                                        + " save it again when the migration has finished");
+                    }
+                    skipped.keyMetadata();
+                    leave("metadata records of modules");
+                }
                 case END -> {
                     if (isSummed) {
                         checkSum();
+                    } else if (summed.read() >= 0) {
+                        // A damaged version number must not switch the checksum off.
+                        throw DumpException.damaged();
                     }
                     return;
                 }
@@ -142,9 +157,14 @@ public final class RdbFile {
 
     private @Nullable RedisValue value(int type) throws IOException {
         return switch (type) {
-            case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3 -> {
+            case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 -> {
                 skipped.stream(type);
                 leave("streams");
+                yield null;
+            }
+            case RdbType.ARRAY -> {
+                skipped.array();
+                leave("arrays");
                 yield null;
             }
             case RdbType.MODULE -> {

@@ -31,8 +31,17 @@ final class RdbType {
     static final int EXPIRING_HASH = 24;
 
     static final int EXPIRING_HASH_IN_LISTPACK = 25;
-    /** The first and the last of what Redis has had since 8.8: newer streams, arrays, hashes with a common template, bitmaps. */
-    static final int FIRST_LATER = 26;
+    /** A stream with idempotent producers, since Redis 8.6. */
+    static final int STREAM_4 = 26;
+
+    /** A stream with entries that {@code XNACK} has released, since Redis 8.8. */
+    static final int STREAM_5 = 27;
+
+    /** A sparse array, since Redis 8.8. */
+    static final int ARRAY = 28;
+
+    /** The first and the last type that Redis added after 8.8, such as hashes with a template and compressed bitmaps. */
+    static final int FIRST_LATER = 29;
 
     static final int LAST_LATER = 36;
 

@@ -33,11 +33,60 @@ final class Skipped {
             }
             for (long consumers = in.readLength(); consumers > 0; consumers--) {
                 in.readString();
-                in.readBytes(type == RdbType.STREAM_3 ? 2 * Long.BYTES : Long.BYTES);
-                for (long pending = in.readLength(); pending > 0; pending--) {
-                    in.readBytes(ID_BYTES);
-                }
+                in.readBytes(type >= RdbType.STREAM_3 ? 2 * Long.BYTES : Long.BYTES);
+                entryIds();
             }
+            if (type >= RdbType.STREAM_5) {
+                entryIds();
+            }
+        }
+        if (type >= RdbType.STREAM_4) {
+            idempotentProducers();
+        }
+    }
+
+    private void entryIds() throws IOException {
+        for (long ids = in.readLength(); ids > 0; ids--) {
+            in.readBytes(ID_BYTES);
+        }
+    }
+
+    /** Skips two settings, the producers with their message ids and entry ids, and two counters. */
+    private void idempotentProducers() throws IOException {
+        lengths(2);
+        for (long producers = in.readLength(); producers > 0; producers--) {
+            in.beginValue();
+            in.readString();
+            for (long messages = in.readLength(); messages > 0; messages--) {
+                in.readString();
+                lengths(2);
+            }
+        }
+        lengths(2);
+    }
+
+    /** Skips an array: its size, an optional insert position, and each element's index, encoding and value. */
+    void array() throws IOException {
+        long size = in.readLength();
+        if (in.readLength() != 0) {
+            in.skipLength();
+        }
+        for (long i = 0; i < size; i++) {
+            in.beginValue();
+            in.skipLength();
+            switch (in.readByte()) {
+                case 0, 3 -> in.readString();
+                case 1, 2 -> in.readBytes(Long.BYTES);
+                default -> throw DumpException.damaged();
+            }
+        }
+    }
+
+    /** Skips the metadata of a key: for each class, its identifier and the data of its module. */
+    void keyMetadata() throws IOException {
+        for (long classes = in.readLength(); classes > 0; classes--) {
+            in.readBytes(Integer.BYTES);
+            moduleData();
         }
     }
 
@@ -50,6 +99,10 @@ final class Skipped {
     /** Passes what a module has written by: its id, and parts that say what they are, to the end. */
     void module() throws IOException {
         in.skipLength();
+        moduleData();
+    }
+
+    private void moduleData() throws IOException {
         while (true) {
             in.beginValue();
             int part = (int) in.readLength();

@@ -67,12 +67,14 @@ final class ValueReader {
             case RdbType.EXPIRING_HASH -> expiringHash();
             case RdbType.EXPIRING_HASH_OF_VALKEY -> expiringHashOfValkey();
             case RdbType.EXPIRING_HASH_IN_LISTPACK -> expiringHashInListpack();
-            case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3 ->
+            case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 ->
                 throw new DumpException("a stream, and there are no streams here");
+            case RdbType.ARRAY -> throw new DumpException("an array, which Murmur does not support");
             case RdbType.MODULE -> throw new DumpException("a value of a module, and there are no modules here");
             default -> {
                 if (type >= RdbType.FIRST_LATER && type <= RdbType.LAST_LATER) {
-                    throw new DumpException("a value of a kind that Redis has had since 8.8 and is not read here");
+                    throw new DumpException(
+                            "a value of type " + type + ", which is newer than Redis 8.8 and is not supported");
                 }
                 throw DumpException.damaged();
             }

@@ -1,5 +1,6 @@
 package io.murmur.redis.rdb;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,12 +13,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A dump file that Redis 7.0.15 has written: of all types, with a stream and its groups, a library of functions, and two databases. */
 final class RdbFileTest {
 
-    private static byte[] file() throws IOException {
-        try (InputStream file = RdbFileTest.class.getResourceAsStream("/redis-7.0.15.rdb")) {
+    private static byte[] file(String name) throws IOException {
+        try (InputStream file = RdbFileTest.class.getResourceAsStream("/" + name + ".rdb")) {
             return Objects.requireNonNull(file).readAllBytes();
         }
     }
@@ -40,7 +43,7 @@ final class RdbFileTest {
     void everyKeyIsRead() throws Exception {
         long never = RedisValue.Field.NEVER;
         Map<String, Long> left = new TreeMap<>();
-        assertThat(read(file(), left))
+        assertThat(read(file("redis-7.0.15"), left))
                 .isEqualTo(Map.of(
                         "0 behind Text", never,
                         "0 hash Fields", never,
@@ -53,9 +56,10 @@ final class RdbFileTest {
         assertThat(left).isEqualTo(Map.of("streams", 1L, "libraries of functions", 1L));
     }
 
-    @Test
-    void aDamagedFileIsRefused() throws Exception {
-        byte[] file = file();
+    @ParameterizedTest
+    @ValueSource(strings = {"redis-7.0.15", "redis-8.8.0"})
+    void aDamagedFileIsRefused(String name) throws Exception {
+        byte[] file = file(name);
         for (int at = 0; at < file.length; at++) {
             byte[] damaged = file.clone();
             damaged[at] ^= 1;
@@ -67,5 +71,33 @@ final class RdbFileTest {
                     .as("cut at " + at)
                     .isInstanceOf(DumpException.class);
         }
+    }
+
+    /** One stream is empty; the other has a consumer group, an entry released by XNACK and an idempotent producer. */
+    @Test
+    void skipsStreamsArraysAndVectorSetsOfRedis88() throws Exception {
+        Map<String, Long> left = new TreeMap<>();
+        assertThat(read(file("redis-8.8.0"), left)).containsOnlyKeys("0 hash Fields", "1 text Text");
+        assertThat(left).isEqualTo(Map.of("streams", 2L, "arrays", 2L, "values of modules", 1L));
+    }
+
+    @Test
+    void skipsStreamsOfValkey91() throws Exception {
+        Map<String, Long> left = new TreeMap<>();
+        assertThat(read(file("valkey-9.1.0"), left)).containsOnlyKeys("0 hash Fields", "1 text Text");
+        assertThat(left).isEqualTo(Map.of("streams", 1L));
+    }
+
+    @Test
+    void skipsKeyMetadataOfModules() throws Exception {
+        String metadata = "\363\1name\2\7\0";
+        String file = "REDIS0014" + metadata + "\0\1k\1v\377" + "\0".repeat(Long.BYTES);
+        assertThat(read(file.getBytes(ISO_8859_1), new TreeMap<>())).containsOnlyKeys("0 k Text");
+    }
+
+    @Test
+    void rejectsFileSavedDuringSlotImport() {
+        assertThatThrownBy(() -> read("VALKEY080\363".getBytes(ISO_8859_1), new TreeMap<>()))
+                .hasMessageContaining("during a slot migration");
     }
 }
