@@ -34,7 +34,7 @@ public final class LuaMachine {
         /**
          * Called with its arguments as the whole stack.
          *
-         * @return how many of the last values on the stack are its results
+         * @return how many of the last values on the stack are its results, or {@link #RAISE}
          * @throws LuaException is an error in the script
          */
         int call(LuaMachine lua);
@@ -55,6 +55,9 @@ public final class LuaMachine {
 
     /** Place of the table of global names. */
     public static final int GLOBALS = -10002;
+
+    /** Returned by a {@link Function} to raise the last value on the stack as an error. */
+    public static final int RAISE = -1;
 
     private static final int FIRST_PAGES = 17;
     private static final int MAX_PAGES = 1024;
@@ -160,7 +163,7 @@ public final class LuaMachine {
             return new long[] {functions.get((int) arguments[1]).call(this)};
         } catch (LuaException e) {
             push(e.value());
-            return new long[] {-1};
+            return new long[] {RAISE};
         } finally {
             state = caller;
         }
@@ -346,9 +349,18 @@ public final class LuaMachine {
      * @throws ScriptTimeoutException when it takes longer; then this machine is not to be used any more
      */
     public void call(int arguments, int results, long nanos) {
+        call(arguments, results, 0, nanos);
+    }
+
+    /**
+     * Calls a function as {@link #call(int, int, long)} does, with an error handler as in {@code lua_pcall}.
+     *
+     * @param handler the stack index of the handler, or 0 for none
+     */
+    public void call(int arguments, int results, int handler, long nanos) {
         startNanos = System.nanoTime();
         mostNanos = nanos;
-        run("lua_pcall", arguments, results, 0);
+        run("lua_pcall", arguments, results, handler);
     }
 
     /**

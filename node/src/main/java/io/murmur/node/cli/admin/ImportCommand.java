@@ -8,6 +8,7 @@ import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;
 import io.murmur.redis.resp.CommandRefusal;
 import io.murmur.redis.value.DumpedValue;
+import io.murmur.redis.value.ExpiringValue;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Write the keys of a dump file of Redis or Valkey to a cache, with their times to live.",
             "",
-            "Strings, hashes, sets, sorted sets and lists are read. How many streams, values of modules and libraries of functions were"
+            "Strings, hashes, sets, sorted sets and lists are read. How many streams, arrays, values of modules and libraries of functions were"
                     + " left out is told."
         },
         footer = {"", "Example: ./murmur import /var/lib/redis/dump.rdb --cache sessions"})
@@ -93,9 +94,8 @@ public final class ImportCommand implements Callable<Integer> {
                             create(client, target);
                         }
                         try {
-                            DumpedValue held = DumpedValue.of(value);
-                            writer.write(
-                                    target, key, held.value(), Math.min(expiresAtMillis, held.lastExpiresAtMillis()));
+                            ExpiringValue stored = ExpiringValue.of(DumpedValue.fromRedis(value), expiresAtMillis);
+                            writer.write(target, key, stored.bytes(), stored.expiresAtMillis());
                         } catch (CommandRefusal e) {
                             writer.refuse(key, String.valueOf(e.getMessage()));
                         }

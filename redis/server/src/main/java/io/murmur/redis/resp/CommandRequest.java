@@ -118,6 +118,16 @@ public final class CommandRequest {
         return integer(words[place], CommandRefusal.NO_INTEGER);
     }
 
+    /** Parses an integer as {@link #integer(int)} does, but rejects {@link Long#MIN_VALUE}, which cannot be negated. */
+    public long negatableInteger(int place) {
+        long number = integer(place);
+        if (number == Long.MIN_VALUE) {
+            throw new CommandRefusal(
+                    "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
+        }
+        return number;
+    }
+
     /** As {@link #integer(int)}, with another error. */
     public static long integer(byte[] word, String error) {
         int length = word.length;

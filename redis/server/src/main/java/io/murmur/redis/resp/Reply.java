@@ -1,6 +1,5 @@
 package io.murmur.redis.resp;
 
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -68,32 +67,17 @@ public sealed interface Reply {
 
     /** In RESP2 a string. */
     record Real(double value) implements Reply {
-        /** As few digits as tell it from all others, and none behind the point when it is whole. */
+        /** Formats a number as Redis does. The text parses back to the same double. */
         public static String text(double value) {
-            if (Double.isNaN(value)) {
-                return "nan";
-            }
-            if (Double.isInfinite(value)) {
-                return value > 0 ? "inf" : "-inf";
-            }
-            if (value == Math.rint(value) && Math.abs(value) < 1e17) {
-                return value == 0 && 1 / value < 0 ? "-0" : Long.toString((long) value);
-            }
-            String shortest = Double.toString(value);
-            int exponent = shortest.indexOf('E');
-            if (exponent < 0) {
-                return shortest;
-            }
-            if (Math.abs(value) < 1e17 && Math.abs(value) > 1e-5) {
-                return new BigDecimal(shortest).stripTrailingZeros().toPlainString();
-            }
-            String mantissa = shortest.substring(0, exponent);
-            String sign = shortest.charAt(exponent + 1) == '-' ? "e" : "e+";
-            return (mantissa.endsWith(".0") ? mantissa.substring(0, mantissa.length() - 2) : mantissa)
-                    + sign
-                    + shortest.substring(exponent + 1);
+            return DoubleFormat.format(value);
         }
     }
+
+    /** A floating-point number with more digits than a double has. A string in RESP2. */
+    record Decimal(String text) implements Reply {}
+
+    /** An integer of any size. A string in RESP2. */
+    record BigNumber(String text) implements Reply {}
 
     /** In RESP2 1 or 0. */
     record Truth(boolean value) implements Reply {}
@@ -107,8 +91,16 @@ public sealed interface Reply {
     /** Nothing at all is written. */
     record Silence() implements Reply {}
 
-    /** A text for people; in RESP2 a string. */
-    record Verbatim(String text) implements Reply {}
+    /**
+     * Text for display. A string in RESP2.
+     *
+     * @param format three characters, such as {@code txt} or {@code mkd}
+     */
+    record Verbatim(String format, String text) implements Reply {
+        public Verbatim(String text) {
+            this("txt", text);
+        }
+    }
 
     static Reply number(long value) {
         return value == 0 ? ZERO : value == 1 ? ONE : new Int(value);

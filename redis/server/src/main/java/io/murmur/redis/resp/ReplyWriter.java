@@ -117,6 +117,8 @@ public final class ReplyWriter {
                     case Reply.Simple simple -> simple.text().length();
                     case Reply.Failed failed -> failed.text().length();
                     case Reply.Verbatim text -> text.text().length();
+                    case Reply.Decimal number -> number.text().length();
+                    case Reply.BigNumber number -> number.text().length();
                     case Reply.Int ignored -> 0;
                     case Reply.Nil ignored -> 0;
                     case Reply.NilItems ignored -> 0;
@@ -167,10 +169,14 @@ public final class ReplyWriter {
                 items('*', rows.rows().stream().flatMap(List::stream).toList(), protocol);
             case Reply.Real real when isThree -> line(',', Reply.Real.text(real.value()));
             case Reply.Real real -> string('$', ascii(Reply.Real.text(real.value())));
+            case Reply.Decimal number when isThree -> line(',', number.text());
+            case Reply.Decimal number -> string('$', ascii(number.text()));
+            case Reply.BigNumber number when isThree -> line('(', number.text());
+            case Reply.BigNumber number -> string('$', ascii(number.text()));
             case Reply.Truth truth when isThree -> line('#', truth.value() ? "t" : "f");
             case Reply.Truth truth -> header(':', truth.value() ? 1 : 0);
             case Reply.Verbatim text
-            when isThree -> string('=', ("txt:" + text.text()).getBytes(StandardCharsets.UTF_8));
+            when isThree -> string('=', (text.format() + ":" + text.text()).getBytes(StandardCharsets.UTF_8));
             case Reply.Verbatim text -> string('$', text.text().getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -86,6 +86,12 @@ final class LuaReplies {
                     lua.push(Reply.Real.text(real.value()));
                 }
             }
+            case Reply.Decimal number ->
+                push(
+                        lua,
+                        isNewer ? new Reply.Real(Double.parseDouble(number.text())) : Reply.bulk(number.text()),
+                        protocol);
+            case Reply.BigNumber number -> lua.push(number.text());
             case Reply.Truth truth -> {
                 if (isNewer) {
                     lua.push(truth.value());
@@ -120,23 +126,23 @@ final class LuaReplies {
     }
 
     /** Returns the last value as an answer, and takes it away. */
-    static Reply pop(LuaMachine lua) {
-        Reply reply = reply(lua, 0);
+    static Reply pop(LuaMachine lua, int protocol) {
+        Reply reply = reply(lua, protocol, 0);
         lua.pop(1);
         return reply;
     }
 
-    private static Reply reply(LuaMachine lua, int depth) {
+    private static Reply reply(LuaMachine lua, int protocol, int depth) {
         return switch (lua.type(-1)) {
             case STRING -> new Reply.Bulk(Objects.requireNonNull(lua.text(-1)));
             case NUMBER -> Reply.number((long) lua.number(-1));
-            case BOOLEAN -> lua.isTrue(-1) ? Reply.ONE : Reply.NIL;
-            case TABLE -> table(lua, depth);
+            case BOOLEAN -> protocol == 3 ? new Reply.Truth(lua.isTrue(-1)) : lua.isTrue(-1) ? Reply.ONE : Reply.NIL;
+            case TABLE -> table(lua, protocol, depth);
             case NIL, LIGHT_USERDATA, FUNCTION, USERDATA, THREAD -> Reply.NIL;
         };
     }
 
-    private static Reply table(LuaMachine lua, int depth) {
+    private static Reply table(LuaMachine lua, int protocol, int depth) {
         if (depth == DEEPEST) {
             throw new LuaException("ERR reached lua stack limit");
         }
@@ -155,11 +161,19 @@ final class LuaReplies {
             return new Reply.Real(number);
         }
         lua.pop(1);
-        List<Map.Entry<Reply, Reply>> map = entries(lua, "map", depth);
+        String bigNumber = field(lua, "big_number");
+        if (bigNumber != null) {
+            return new Reply.BigNumber(bigNumber);
+        }
+        Reply verbatim = verbatim(lua);
+        if (verbatim != null) {
+            return verbatim;
+        }
+        List<Map.Entry<Reply, Reply>> map = entries(lua, "map", protocol, depth);
         if (map != null) {
             return new Reply.Pairs(map);
         }
-        List<Map.Entry<Reply, Reply>> set = entries(lua, "set", depth);
+        List<Map.Entry<Reply, Reply>> set = entries(lua, "set", protocol, depth);
         if (set != null) {
             return new Reply.Distinct(set.stream().map(Map.Entry::getKey).toList());
         }
@@ -170,9 +184,18 @@ final class LuaReplies {
                 lua.pop(1);
                 return new Reply.Items(items);
             }
-            items.add(reply(lua, depth + 1));
+            items.add(reply(lua, protocol, depth + 1));
             lua.pop(1);
         }
+    }
+
+    private static @Nullable Reply verbatim(LuaMachine lua) {
+        lua.get(-1, "verbatim_string");
+        boolean isTable = lua.type(-1) == LuaMachine.Type.TABLE;
+        String format = isTable ? field(lua, "format") : null;
+        String text = isTable ? field(lua, "string") : null;
+        lua.pop(1);
+        return format == null || text == null ? null : new Reply.Verbatim("%-3.3s".formatted(format), text);
     }
 
     private static @Nullable String field(LuaMachine lua, String name) {
@@ -182,7 +205,8 @@ final class LuaReplies {
         return text == null ? null : new String(text, UTF_8);
     }
 
-    private static @Nullable List<Map.Entry<Reply, Reply>> entries(LuaMachine lua, String name, int depth) {
+    private static @Nullable List<Map.Entry<Reply, Reply>> entries(
+            LuaMachine lua, String name, int protocol, int depth) {
         lua.get(-1, name);
         if (lua.type(-1) != LuaMachine.Type.TABLE) {
             lua.pop(1);
@@ -191,9 +215,9 @@ final class LuaReplies {
         List<Map.Entry<Reply, Reply>> entries = new ArrayList<>();
         lua.pushNil();
         while (lua.next(-2)) {
-            Reply value = reply(lua, depth + 1);
+            Reply value = reply(lua, protocol, depth + 1);
             lua.pop(1);
-            entries.add(Map.entry(reply(lua, depth + 1), value));
+            entries.add(Map.entry(reply(lua, protocol, depth + 1), value));
         }
         lua.pop(1);
         return entries;

@@ -16,6 +16,8 @@ record LuaScript(
     /** What libraries are called in errors. */
     static final String LIBRARY = "user_function";
 
+    static final String COMPILE_ERROR = "ERR Error compiling script (new function): ";
+
     /** What a script says that it does. */
     enum Access {
         /** Nothing is said: what it may do is up to the command that runs it. */
@@ -62,9 +64,10 @@ record LuaScript(
         return function == null ? "user_script" : LIBRARY;
     }
 
-    /** Returns an error as clients hear it: with its code, and where it was. */
-    String errorIn(String message) {
-        return withCode(message) + " script: " + (function == null ? sha1 : function) + ", on @" + source();
+    /** Appends the script's name and the line, which is 0 if unknown, to an error message. */
+    String errorIn(String message, int line) {
+        String location = " script: " + (function == null ? sha1 : function) + ", on @" + source();
+        return line == 0 ? withCode(message) + location : message + location + ":" + line + ".";
     }
 
     /** Returns an error with a code before it, if it has none. A single letter, as in "C stack overflow", is none. */

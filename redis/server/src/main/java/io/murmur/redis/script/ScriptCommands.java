@@ -158,7 +158,7 @@ public final class ScriptCommands implements CommandGroup {
         try {
             runner.machines().check(script);
         } catch (LuaException e) {
-            throw new CommandRefusal("ERR Error compiling script (new function): " + e.getMessage());
+            throw new CommandRefusal(LuaScript.COMPILE_ERROR + e.getMessage());
         }
         scripts.keep(
                 call,

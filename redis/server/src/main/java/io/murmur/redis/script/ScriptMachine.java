@@ -44,8 +44,11 @@ final class ScriptMachine {
     private static final int CALL_FUNCTION = 2;
     private static final int SEED = 3;
 
+    /** Stack index of the prelude's error handler. */
+    private static final int ERROR_HANDLER = 2;
+
     /** Place of the texts that have been compiled, by their digests. */
-    private static final int TEXTS = 2;
+    private static final int TEXTS = 3;
 
     /** Runs a script's command. */
     interface Caller {
@@ -105,13 +108,15 @@ final class ScriptMachine {
     private final LuaMachine lua = new LuaMachine();
     private int texts;
     private int protocol = 2;
+    private int failedLine;
     private boolean isGood;
     private @Nullable Caller caller;
     private @Nullable RuntimeException thrown;
 
     private ScriptMachine() {
         lua.load(prelude(), "=prelude");
-        lua.push(this::call);
+        lua.push(machine -> call(machine, true));
+        lua.push(machine -> call(machine, false));
         lua.push(machine -> {
             machine.push(Scripts.sha1(Objects.requireNonNull(machine.text(1))));
             return 1;
@@ -132,7 +137,11 @@ final class ScriptMachine {
             machine.protect(1, true);
             return 0;
         });
-        lua.call(6, 1, MOST_NANOS);
+        lua.push(machine -> {
+            failedLine = (int) machine.number(1);
+            return 0;
+        });
+        lua.call(8, 2, MOST_NANOS);
         lua.pushTable(0);
     }
 
@@ -144,31 +153,45 @@ final class ScriptMachine {
         }
     }
 
-    private int call(LuaMachine machine) {
-        byte[][] words = new byte[machine.length(1)][];
+    /** Implements {@code redis.call}, which raises the error of a command, and {@code redis.pcall}, which returns it. */
+    private int call(LuaMachine machine, boolean raisesError) {
+        Reply reply = execute(machine);
+        LuaReplies.push(machine, reply, protocol);
+        return raisesError && reply instanceof Reply.Failed ? LuaMachine.RAISE : 1;
+    }
+
+    private Reply execute(LuaMachine machine) {
+        byte[][] words = new byte[machine.size()][];
+        if (words.length == 0) {
+            return Reply.error("ERR Please specify at least one argument for this redis lib call");
+        }
         for (int i = 0; i < words.length; i++) {
-            machine.get(1, i + 1);
-            words[i] = Objects.requireNonNull(machine.text(-1));
-            machine.pop(1);
+            // Adding zero turns -0 into 0.
+            byte[] word = machine.type(i + 1) == LuaMachine.Type.NUMBER
+                    ? Reply.Real.text(machine.number(i + 1) + 0.0).getBytes(UTF_8)
+                    : machine.text(i + 1);
+            if (word == null) {
+                return Reply.error("ERR Lua redis lib command arguments must be strings or integers");
+            }
+            words[i] = word;
         }
         if (thrown != null) {
             throw new LuaException("the script has ended");
         }
-        Reply reply;
         try {
-            reply = Objects.requireNonNull(caller).call(new CommandRequest(words));
+            return Objects.requireNonNull(caller).call(new CommandRequest(words));
         } catch (RuntimeException e) {
             thrown = e;
             throw new LuaException("the script has ended");
         }
-        LuaReplies.push(machine, reply, protocol);
-        return 1;
     }
 
     private Reply run(LuaScript script, List<byte[]> keys, List<byte[]> arguments, Caller itsCaller, long mostNanos) {
         caller = itsCaller;
         thrown = null;
+        failedLine = 0;
         protocol = 2;
+        boolean isCompiled = script.function() != null;
         try {
             lua.get(PRELUDE, SEED);
             lua.push((double) ThreadLocalRandom.current().nextInt());
@@ -184,19 +207,21 @@ final class ScriptMachine {
                 lua.push(function);
                 push(keys);
                 push(arguments);
-                lua.call(4, 1, mostNanos);
+                lua.call(4, 1, ERROR_HANDLER, mostNanos);
             } else {
                 pushText(script);
-                lua.call(0, 1, mostNanos);
+                isCompiled = true;
+                lua.call(0, 1, ERROR_HANDLER, mostNanos);
             }
-            Reply reply = LuaReplies.pop(lua);
+            Reply reply = LuaReplies.pop(lua, protocol);
             cleanUp();
             rethrow();
             return reply;
         } catch (LuaException e) {
             cleanUp();
             rethrow();
-            return Reply.error(script.errorIn(String.valueOf(e.getMessage())));
+            String message = String.valueOf(e.getMessage());
+            return Reply.error(isCompiled ? script.errorIn(message, failedLine) : LuaScript.COMPILE_ERROR + message);
         } finally {
             caller = null;
         }
@@ -211,7 +236,7 @@ final class ScriptMachine {
         if (texts < MOST_TEXTS) {
             lua.keep(TEXTS);
         } else {
-            lua.keep(PRELUDE);
+            lua.keep(ERROR_HANDLER);
             lua.pushTable(0);
             texts = 0;
         }

@@ -8,17 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * Value of a key, made of one that Redis has written.
- *
- * @param lastExpiresAtMillis when the last of its parts expires; {@link Cell#NEVER} when not all do
- */
-public record DumpedValue(byte[] value, long lastExpiresAtMillis) {
+/** Converts between stored values and the values of dump files. */
+public final class DumpedValue {
+
+    private DumpedValue() {}
 
     /** @throws CommandRefusal when it is none: without elements, or with one twice */
-    public static DumpedValue of(RedisValue dumped) {
+    public static byte[] fromRedis(RedisValue dumped) {
         return switch (dumped) {
-            case RedisValue.Text text -> new DumpedValue(CommandRefusal.string(text.bytes()), Cell.NEVER);
+            case RedisValue.Text text -> CommandRefusal.string(text.bytes());
             case RedisValue.Elements elements -> {
                 ElementList list = new ElementList();
                 elements.elements().forEach(element -> list.push(new Word(element), false));
@@ -42,11 +40,11 @@ public record DumpedValue(byte[] value, long lastExpiresAtMillis) {
         };
     }
 
-    private static DumpedValue of(HeldCollection collection, int parts) {
+    private static byte[] of(HeldCollection collection, int parts) {
         if (parts == 0 || collection.size() != parts) {
             throw new CommandRefusal("ERR Bad data format");
         }
-        return new DumpedValue(collection.value(), collection.lastExpiresAtMillis());
+        return collection.value();
     }
 
     /** Returns what a key holds, to be written as Redis does. */

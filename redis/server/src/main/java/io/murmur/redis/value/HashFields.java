@@ -21,6 +21,9 @@ public final class HashFields extends TimedParts<HashFields.Field> {
     public static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
         HashFields hash = new HashFields();
         WireReader in = content(cell, TaggedValue.Kind.HASH);
+        if (in != null) {
+            ExpiringValue.skipHeader(in);
+        }
         while (in != null && in.remaining() > 0) {
             boolean expires = in.readBoolean();
             Word name = new Word(in.readBytes(Limits.VALUE_CEILING_BYTES));
@@ -42,6 +45,7 @@ public final class HashFields extends TimedParts<HashFields.Field> {
 
     @Override
     void write(WireWriter out) {
+        ExpiringValue.writeHeader(out, lastExpiresAtMillis());
         each((name, field) -> {
             boolean expires = field.expiresAtMillis != Cell.NEVER;
             out.writeByte(expires ? 1 : 0);

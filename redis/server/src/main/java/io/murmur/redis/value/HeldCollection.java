@@ -24,11 +24,6 @@ public abstract class HeldCollection {
 
     abstract void write(WireWriter out);
 
-    /** When the last of its parts expires; {@link Cell#NEVER} when not all do. */
-    public long lastExpiresAtMillis() {
-        return Cell.NEVER;
-    }
-
     /** Whether a part of it can expire, and so be gone when it is looked at later. */
     public boolean mayPartsExpire() {
         return false;

@@ -19,6 +19,9 @@ public final class MemberSet extends TimedParts<Long> {
         MemberSet set = new MemberSet();
         boolean expires = cell != null && TaggedValue.kindOf(cell.value()) == Kind.EXPIRING_SET;
         WireReader in = content(cell, expires ? Kind.EXPIRING_SET : Kind.SET);
+        if (in != null && expires) {
+            ExpiringValue.skipHeader(in);
+        }
         while (in != null && in.remaining() > 0) {
             Word member = new Word(in.readBytes(Limits.VALUE_CEILING_BYTES));
             set.read(member, expires ? shared(in.readLong()) : NEVER, nowMillis);
@@ -39,6 +42,9 @@ public final class MemberSet extends TimedParts<Long> {
     @Override
     void write(WireWriter out) {
         boolean expires = mayPartsExpire();
+        if (expires) {
+            ExpiringValue.writeHeader(out, lastExpiresAtMillis());
+        }
         each((member, expiresAtMillis) -> {
             out.writeBytes(member.bytes(), Limits.VALUE_CEILING_BYTES);
             if (expires) {

@@ -49,8 +49,8 @@ public abstract class TimedParts<P> extends HeldCollection {
         return parts.size();
     }
 
-    @Override
-    public final long lastExpiresAtMillis() {
+    /** Returns when the last part expires, or {@link Cell#NEVER} if any part is persistent. */
+    final long lastExpiresAtMillis() {
         return mortal < parts.size()
                 ? Cell.NEVER
                 : parts.values().stream().mapToLong(this::expiry).max().orElse(Cell.NEVER);

@@ -1,44 +1,39 @@
 -- What scripts find besides Lua's own libraries. Run once in each machine, with these functions of the host:
--- call(words), sha1hex(text), log(level, text), clock(), setresp(version), protect(table).
--- Returns functions: one that loads a library, one that calls a function of a library, and math.randomseed.
-local host_call, host_sha1hex, host_log, host_clock, host_setresp, host_protect = ...
-local error, pairs, pcall, select = error, pairs, pcall, select
+-- call(...), pcall(...), sha1hex(text), log(level, text), clock(), setresp(version), protect(table), failed_at(line).
+-- Returns a table of functions (one that loads a library, one that calls a function of a library, and math.randomseed) and the error handler.
+local host_call, host_pcall, host_sha1hex, host_log, host_clock, host_setresp, host_protect, host_failed_at = ...
+local error, pairs, pcall, rawget, select = error, pairs, pcall, rawget, select
 local tonumber, tostring, type = tonumber, tostring, type
-local concat, format = table.concat, string.format
+local concat = table.concat
 
-local function words_of(name, ...)
-  local count = select('#', ...)
-  if count == 0 then
-    error({err = 'ERR Please specify at least one argument for this ' .. name .. ' call'}, 0)
-  end
-  local words = {...}
-  for place = 1, count do
-    local word = words[place]
-    if type(word) == 'number' then
-      words[place] = format('%.17g', word)
-    elseif type(word) ~= 'string' then
-      error({err = 'ERR Lua redis lib command arguments must be strings or integers'}, 0)
+-- Reports the line at which a script failed, and returns the error message. Without the debug library, only error() reveals lines.
+local function on_error(failure)
+  for level = 3, 8 do
+    local line = select(2, pcall(error, '', level)):match('^user_%a+:(%d+):')
+    if line then
+      host_failed_at(line)
+      break
     end
   end
-  return words
+  if type(failure) ~= 'table' then return 'ERR ' .. tostring(failure) end
+  return rawget(failure, 'err') or 'ERR unknown error'
 end
 
+-- As in Redis, pcall returns the error of a command as a string.
+local function with_message(succeeded, ...)
+  local failure = ...
+  if not succeeded and type(failure) == 'table' and type(failure.err) == 'string' then return false, failure.err end
+  return succeeded, ...
+end
+
+function _G.pcall(...) return with_message(pcall(...)) end
+
 redis = {
+  call = host_call, pcall = host_pcall,
   LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3,
   REPL_NONE = 0, REPL_AOF = 1, REPL_SLAVE = 2, REPL_REPLICA = 2, REPL_ALL = 3,
   REDIS_VERSION = '7.0.15', REDIS_VERSION_NUM = 0x0007000f,
 }
-
-function redis.call(...)
-  local answer = host_call(words_of('redis.call()', ...))
-  if type(answer) == 'table' and answer.err then error(answer, 0) end
-  return answer
-end
-
-function redis.pcall(...)
-  local isRight, words = pcall(words_of, 'redis.pcall()', ...)
-  return isRight and host_call(words) or (not isRight and words)
-end
 
 function redis.error_reply(text)
   if type(text) ~= 'string' then return {err = 'ERR wrong number or type of arguments'} end
@@ -192,4 +187,4 @@ for _, value in pairs({
   host_protect(value)
 end
 
-return {load_library, call_function, math.randomseed}
+return {load_library, call_function, math.randomseed}, on_error

@@ -84,7 +84,7 @@ final class FunctionCommandsTest {
         say("FUNCTION", "LOAD", "#!lua name=keys\nredis.register_function('keys', function() return KEYS end)");
         assertEquals(
                 "(error) ERR user_function:2: Script attempted to access nonexistent global variable 'KEYS' script: keys,"
-                        + " on @user_function",
+                        + " on @user_function:2.",
                 say("FCALL", "keys", "1", "k"));
     }
 

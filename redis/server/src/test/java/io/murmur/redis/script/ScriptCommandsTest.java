@@ -77,7 +77,7 @@ final class ScriptCommandsTest {
     void itWorksOnItsKeysAndArguments() {
         assertEquals("[OK, \"b\"]", eval("return {redis.call('SET', KEYS[1], ARGV[2]), ARGV[2]}", "1", "k", "a", "b"));
         assertEquals("\"b\"", commands.say("GET k"));
-        assertEquals("[\"2\", \"0.10000000000000001\"]", eval("""
+        assertEquals("[\"2\", \"0.1\"]", eval("""
                 redis.call('SET', KEYS[1], 4 / 2)
                 redis.call('SET', KEYS[2], 0.1)
                 return redis.call('MGET', KEYS[1], KEYS[2])
@@ -105,7 +105,7 @@ final class ScriptCommandsTest {
         String failed = eval("redis.call('SET', KEYS[1], 2) return redis.call('INCR', KEYS[1], 'x')", "1", "k");
         assertEquals(
                 "(error) ERR Wrong number of args calling Redis command from script script: ",
-                failed.substring(0, failed.length() - sha1.length() - ", on @user_script".length()));
+                failed.substring(0, failed.length() - sha1.length() - ", on @user_script:1.".length()));
         assertEquals("\"2\"", commands.say("GET k"));
     }
 
@@ -180,5 +180,37 @@ final class ScriptCommandsTest {
                 "(error) ERR the script ran for longer than 5000 ms, which is the most; let it do less at a time",
                 eval("while true do end", "0"));
         assertEquals("1", eval("return 1", "0"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.7, 0.7",
+        "1e8, 100000000",
+        "1e21, 1e+21",
+        "1e-7, 1e-7",
+        "2^63, 9223372036854776000",
+        "1e23, 99999999999999990000000"
+    })
+    void formatsNumericArgumentsAsRedisDoes(String number, String stored) {
+        eval("redis.call('SET', KEYS[1], " + number + ")", "1", "k");
+        assertEquals('"' + stored + '"', commands.say("GET k"));
+    }
+
+    @Test
+    void blockingCommandsReturnImmediately() {
+        String pop = "return redis.call('BLPOP', KEYS[1], 0)";
+        commands.say("RPUSH k a");
+        assertEquals("[\"k\", \"a\"]", eval(pop, "1", "k"));
+        assertEquals("nil", eval(pop, "1", "k"));
+    }
+
+    @Test
+    void pcallReturnsTheErrorOfACommandAsAString() {
+        assertEquals("[nil, \"ERR no such key\"]", eval("return {pcall(redis.call, 'LSET', 'k', 0, 'a')}", "0"));
+    }
+
+    @Test
+    void errorNamesTheLine() {
+        assertThat(eval("local a\nreturn redis.call('LSET', 'k', 0, 'a')", "0")).endsWith(", on @user_script:2.");
     }
 }

@@ -141,7 +141,7 @@ public final class BitCommands implements CommandGroup {
                 hasEnd);
         keyspace.get(call, request.word(1), found -> {
             long none = bit == 1 ? -1 : 0;
-            call.answer(Reply.number(found == null ? none : Bits.position(found.value(), (int) bit, part)));
+            call.answer(Reply.number(found == null ? none : Bits.position(bytes(found), (int) bit, part)));
         });
     }
 

@@ -146,7 +146,7 @@ public final class BlockingCommands implements CommandGroup {
 
     private static Command blocking(
             String name, int arity, KeyPlaces keys, String since, String summary, Command.Handler handler) {
-        return Command.changing(name, arity, keys, since, summary, handler).with(Flag.BLOCKING, Flag.NOSCRIPT);
+        return Command.changing(name, arity, keys, since, summary, handler).with(Flag.BLOCKING);
     }
 
     /** Returns how long to wait, in milliseconds; {@link Long#MAX_VALUE} for ever. */
@@ -199,7 +199,7 @@ public final class BlockingCommands implements CommandGroup {
                 call,
                 List.of(call.request().word(1)),
                 patience(call.request(), timeout),
-                Reply.NIL,
+                call.isStaged() ? Reply.NIL : Reply.NIL_ITEMS,
                 (part, key) -> ListCommands.move(part, keyspace, lists, move, moved -> bulk(moved.get(0)), Reply.NIL));
     }
 
@@ -233,7 +233,7 @@ public final class BlockingCommands implements CommandGroup {
     private record Wanted(CountedKeys keys, boolean isFirst, long count) {
 
         static Wanted of(CommandRequest request, int place, String first, String last) {
-            CountedKeys keys = CountedKeys.of(request, place);
+            CountedKeys keys = CountedKeys.of(request, place, CommandRefusal.SYNTAX);
             int at = keys.end();
             boolean hasCount = request.size() == at + 3 && request.is(at + 1, "COUNT");
             if (at >= request.size()

@@ -21,13 +21,16 @@ final class BoundedIncrement {
     private static final BigDecimal LEAST_LONG = BigDecimal.valueOf(Long.MIN_VALUE);
     private static final BigDecimal GREATEST_LONG = BigDecimal.valueOf(Long.MAX_VALUE);
 
+    /** Stands for an infinite bound. */
+    private static final BigDecimal INFINITY = LongDouble.GREATEST.add(BigDecimal.ONE);
+
     private boolean isFraction;
     private boolean saturates;
     private boolean persists;
     private boolean onlyWithoutExpiry;
     private BigDecimal by = BigDecimal.ONE;
-    private @Nullable BigDecimal least;
-    private @Nullable BigDecimal greatest;
+    private BigDecimal least = LEAST_LONG;
+    private BigDecimal greatest = GREATEST_LONG;
     private @Nullable Lifetime lifetime;
 
     private BoundedIncrement() {}
@@ -66,10 +69,14 @@ final class BoundedIncrement {
         if (it.onlyWithoutExpiry && it.lifetime == null) {
             throw new CommandRefusal("ERR ENX flag requires an expiration");
         }
-        it.by = amount == 0 ? BigDecimal.ONE : it.number(request.word(amount));
-        it.least = lowest == 0 ? null : it.number(request.word(lowest));
-        it.greatest = highest == 0 ? null : it.number(request.word(highest));
-        if (it.least != null && it.greatest != null && it.least.compareTo(it.greatest) > 0) {
+        if (it.isFraction) {
+            it.least = LongDouble.GREATEST.negate();
+            it.greatest = LongDouble.GREATEST;
+        }
+        it.by = amount == 0 ? it.by : finite(it.number(request.word(amount), "Increment"), "BYFLOAT increment");
+        it.least = lowest == 0 ? it.least : it.number(request.word(lowest), "LBOUND");
+        it.greatest = highest == 0 ? it.greatest : it.number(request.word(highest), "UBOUND");
+        if (it.least.compareTo(it.greatest) > 0) {
             throw new CommandRefusal("ERR LBOUND can't be greater than UBOUND");
         }
         return it;
@@ -82,42 +89,41 @@ final class BoundedIncrement {
                 .orElse(null);
     }
 
-    private BigDecimal number(byte[] word) {
+    private BigDecimal number(byte[] word, String name) {
         if (!isFraction) {
-            return BigDecimal.valueOf(CommandRequest.integer(word, CommandRefusal.NO_INTEGER));
+            return BigDecimal.valueOf(
+                    CommandRequest.integer(word, "ERR " + name + " is not an integer or out of range"));
         }
         LongDouble number = LongDouble.parse(word);
-        if (number == null || !number.isFinite()) {
-            throw new CommandRefusal(CommandRefusal.NO_FLOAT);
+        if (number == null) {
+            throw new CommandRefusal("ERR " + name + " is not a valid float");
         }
-        return number.exact();
+        return number.isFinite() ? number.exact() : number.negative() ? INFINITY.negate() : INFINITY;
+    }
+
+    private static BigDecimal finite(BigDecimal number, String name) {
+        if (number.abs().compareTo(INFINITY) >= 0) {
+            throw new CommandRefusal("ERR " + name + " cannot be Infinity");
+        }
+        return number;
     }
 
     /** @param fresh of a key that is made, when nothing is said of it */
     ChangeFunction<Reply> change(Lifetime fresh) {
         return (current, now) -> {
-            BigDecimal former = current == null ? BigDecimal.ZERO : number(StringChanges.bytes(current));
+            BigDecimal former =
+                    current == null ? BigDecimal.ZERO : finite(number(StringChanges.bytes(current), "value"), "value");
             BigDecimal sum = LongDouble.rounded(former.add(by));
-            BigDecimal next = within(former, sum);
+            BigDecimal next = sum.max(least).min(greatest);
             if (next.compareTo(sum) != 0 && !saturates) {
                 return new Step.Keep<>(told(former, BigDecimal.ZERO));
             }
-            return StringChanges.put(
-                    text(next), expiresAt(current, fresh, now), now, told(next, next.subtract(former)));
+            BigDecimal applied = LongDouble.rounded(finite(next, "value").subtract(former));
+            if (!isFraction && whole(applied).bitLength() >= Long.SIZE) {
+                throw new CommandRefusal("ERR applied increment would overflow");
+            }
+            return StringChanges.put(text(next), expiresAt(current, fresh, now), now, told(next, applied));
         };
-    }
-
-    /** A number that is out of the bounds already is not brought back by a step further out. */
-    private BigDecimal within(BigDecimal former, BigDecimal sum) {
-        BigDecimal lowest = least != null ? least : isFraction ? null : LEAST_LONG;
-        BigDecimal highest = greatest != null ? greatest : isFraction ? null : GREATEST_LONG;
-        if (highest != null && sum.compareTo(highest) > 0) {
-            return former.compareTo(highest) > 0 ? former : highest;
-        }
-        if (lowest != null && sum.compareTo(lowest) < 0) {
-            return former.compareTo(lowest) < 0 ? former : lowest;
-        }
-        return sum;
     }
 
     private long expiresAt(Cell.@Nullable Live current, Lifetime fresh, long now) {
@@ -141,10 +147,12 @@ final class BoundedIncrement {
     }
 
     private Reply told(BigDecimal number, BigDecimal applied) {
+        return new Reply.Items(List.of(reply(number), reply(applied)));
+    }
+
+    private Reply reply(BigDecimal number) {
         return isFraction
-                ? new Reply.Items(List.of(new Reply.Real(number.doubleValue()), new Reply.Real(applied.doubleValue())))
-                : new Reply.Items(List.of(
-                        Reply.number(whole(number).longValueExact()),
-                        Reply.number(whole(applied).longValue())));
+                ? new Reply.Decimal(new String(text(number), US_ASCII))
+                : Reply.number(number.longValueExact());
     }
 }

@@ -89,32 +89,25 @@ final class CollectionKeys<C extends HeldCollection> {
     private <R> ChangeFunction<R> function(CommandCall call, Function<C, R> change) {
         return (current, now) -> {
             C collection = DECODED.take(reading, current, now);
-            long ofKey = ownExpiry(call, collection, current, now);
             R answer = change.apply(collection);
             if (!collection.isChanged()) {
                 DECODED.keep(reading, current, collection);
                 return new Step.Keep<>(answer);
             }
-            if (collection.size() == 0) {
-                return new Step.Remove<>(answer);
-            }
-            Step<R> next = StringChanges.put(
-                    collection.value(), Math.min(ofKey, collection.lastExpiresAtMillis()), now, answer);
+            Step<R> next = store(call, collection, current, now, answer);
             DECODED.keep(reading, next, collection);
             return next;
         };
     }
 
-    /** Returns the expiry that a key has whatever becomes of its parts: one whose parts all expire goes with the last of them, and begins anew with another. */
-    private static long ownExpiry(CommandCall call, HeldCollection before, Cell.@Nullable Live current, long now) {
-        return current == null || isOfParts(before, current)
-                ? Lifetime.of(call.cache()).expiresAtMillis(null, now)
-                : current.expiresAtMillis();
-    }
-
-    /** Whether a key expires since all its parts do. */
-    private static boolean isOfParts(HeldCollection held, Cell.Live current) {
-        return current.expiresAtMillis() != Cell.NEVER && current.expiresAtMillis() == held.lastExpiresAtMillis();
+    /** Stores a collection with the TTL of {@code current}, or with the cache's default TTL if that is null. */
+    private static <R> Step<R> store(
+            CommandCall call, HeldCollection collection, Cell.@Nullable Live current, long nowMillis, R answer) {
+        if (collection.size() == 0) {
+            return new Step.Remove<>(answer);
+        }
+        long expiresAtMillis = new Lifetime.Kept(Lifetime.of(call.cache())).expiresAtMillis(current, nowMillis);
+        return ExpiryChanges.put(collection.value(), expiresAtMillis, nowMillis, answer);
     }
 
     // ---- of keys that are changed together
@@ -131,17 +124,7 @@ final class CollectionKeys<C extends HeldCollection> {
         if (!collection.isChanged()) {
             return;
         }
-        staged.change(
-                call,
-                key,
-                (current, now) -> {
-                    long ofKey = ownExpiry(call, reading.of(current, now), current, now);
-                    return collection.size() == 0
-                            ? new Step.Remove<>(Reply.OK)
-                            : new Step.Put<>(
-                                    collection.value(), Math.min(ofKey, collection.lastExpiresAtMillis()), Reply.OK);
-                },
-                done -> {});
+        staged.change(call, key, (current, now) -> store(call, collection, current, now, Reply.OK), done -> {});
     }
 
     /** Writes a collection to a staged key in the place of whatever it holds. */
@@ -151,13 +134,6 @@ final class CollectionKeys<C extends HeldCollection> {
 
     /** Returns what puts a collection in the place of whatever a key holds. */
     static <R> Step<R> replacement(CommandCall call, HeldCollection collection, long nowMillis, R answer) {
-        return collection.size() == 0
-                ? new Step.Remove<>(answer)
-                : new Step.Put<>(
-                        collection.value(),
-                        Math.min(
-                                Lifetime.of(call.cache()).expiresAtMillis(null, nowMillis),
-                                collection.lastExpiresAtMillis()),
-                        answer);
+        return store(call, collection, null, nowMillis, answer);
     }
 }

@@ -12,15 +12,19 @@ import org.jspecify.annotations.Nullable;
  */
 record CountedKeys(List<byte[]> keys, int end) {
 
-    /** @throws CommandRefusal when the number at this place is none, or too great */
-    static CountedKeys of(CommandRequest request, int place) {
+    /**
+     * Parses the number of keys at {@code place}, and the keys.
+     *
+     * @param tooMany the error if the request has fewer keys than that number
+     */
+    static CountedKeys of(CommandRequest request, int place, String tooMany) {
         String error = "ERR numkeys should be greater than 0";
         long count = CommandRequest.integer(request.word(place), error);
         if (count < 1) {
             throw new CommandRefusal(error);
         }
         if (count > request.size() - place - 1) {
-            throw new CommandRefusal("ERR Number of keys can't be greater than number of args");
+            throw new CommandRefusal(tooMany);
         }
         int end = place + 1 + (int) count;
         return new CountedKeys(request.words(place + 1).subList(0, (int) count), end);
@@ -28,10 +32,10 @@ record CountedKeys(List<byte[]> keys, int end) {
 
     /** As {@link #of}, for commands that say it in other words when there are no keys. */
     static CountedKeys ofSortedSets(CommandRequest request, int place) {
-        if (request.text(place).equals("0")) {
+        if (request.integer(place) < 1) {
             throw new CommandRefusal("ERR at least 1 input key is needed for '" + request.name() + "' command");
         }
-        return of(request, place);
+        return of(request, place, CommandRefusal.SYNTAX);
     }
 
     /**

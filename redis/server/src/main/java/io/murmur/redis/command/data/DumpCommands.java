@@ -130,14 +130,11 @@ public final class DumpCommands implements CommandGroup {
             CommandRequest request = call.request();
             long millis = request.integer(2);
             check(millis >= 0, "ERR Invalid TTL value, must be >= 0");
-            DumpedValue dumped = DumpedValue.of(DumpPayload.read(request.word(3), MOST_BYTES));
+            byte[] value = DumpedValue.fromRedis(DumpPayload.read(request.word(3), MOST_BYTES));
             Lifetime lifetime = millis == 0
                     ? Lifetime.of(call.cache())
                     : options.isAbsolute ? Lifetime.atUnixTime(millis, keyspace.leadMillis()) : new Lifetime.In(millis);
-            return (current, now) -> {
-                long expiresAt = Math.min(lifetime.expiresAtMillis(null, now), dumped.lastExpiresAtMillis());
-                return StringChanges.put(dumped.value(), expiresAt, now, Reply.OK);
-            };
+            return (current, now) -> ExpiryChanges.put(value, lifetime.expiresAtMillis(null, now), now, Reply.OK);
         } catch (DumpException e) {
             return (current, now) -> new Step.Keep<>(Reply.error("ERR " + e.getMessage()));
         } catch (CommandRefusal e) {

@@ -1,15 +1,11 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringChanges.put;
-
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.value.HashFields;
-import io.murmur.redis.value.MemberSet;
+import io.murmur.redis.value.ExpiringValue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,33 +40,24 @@ final class ExpiryChanges {
             if (current == null) {
                 return new Step.Keep<>(Reply.ZERO);
             }
-            long ofParts = lastOfParts(current, now);
-            long former = current.expiresAtMillis() == ofParts ? Cell.NEVER : current.expiresAtMillis();
+            long former = ExpiringValue.keyExpiresAtMillis(current);
             long next = lifetime.expiresAtMillis(current, now);
             return conditions.stream().allMatch(condition -> condition.isMetBy(former, next))
-                    ? put(current.value(), Math.min(next, ofParts), now, Reply.ONE)
+                    ? put(current.value(), next, now, Reply.ONE)
                     : new Step.Keep<>(Reply.ZERO);
         };
     }
 
-    /** When the last field or member of a key expires, and the key with it; {@link Cell#NEVER} when not all do. */
-    private static long lastOfParts(Cell.Live current, long nowMillis) {
-        TaggedValue.Kind kind = TaggedValue.kindOf(current.value());
-        if (kind == TaggedValue.Kind.HASH) {
-            return HashFields.of(current, nowMillis).lastExpiresAtMillis();
-        }
-        return kind == TaggedValue.Kind.EXPIRING_SET
-                ? MemberSet.of(current, nowMillis).lastExpiresAtMillis()
-                : Cell.NEVER;
+    /** Stores a value of any type under a key with the given expiry time, or removes the key if it has expired. */
+    static <R> Step<R> put(byte[] value, long keyExpiresAtMillis, long nowMillis, R answer) {
+        ExpiringValue stored = ExpiringValue.of(value, keyExpiresAtMillis);
+        return StringChanges.put(stored.bytes(), stored.expiresAtMillis(), nowMillis, answer);
     }
 
     static ChangeFunction<Reply> persist() {
-        return (current, now) -> {
-            long ofParts = current == null ? Cell.NEVER : lastOfParts(current, now);
-            return current == null || current.expiresAtMillis() == ofParts
-                    ? new Step.Keep<>(Reply.ZERO)
-                    : new Step.Put<>(current.value(), ofParts, Reply.ONE);
-        };
+        return (current, now) -> current == null || ExpiringValue.keyExpiresAtMillis(current) == Cell.NEVER
+                ? new Step.Keep<>(Reply.ZERO)
+                : put(current.value(), Cell.NEVER, now, Reply.ONE);
     }
 
     /** What TTL and the like answer. */

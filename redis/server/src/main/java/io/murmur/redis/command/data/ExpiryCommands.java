@@ -11,6 +11,7 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPlaces;
+import io.murmur.redis.value.ExpiringValue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -97,6 +98,7 @@ public final class ExpiryCommands implements CommandGroup {
         keyspace.get(
                 call,
                 call.request().word(1),
-                found -> call.answer(form.of(found == null ? null : found.expiresAtMillis(), keyspace)));
+                found ->
+                        call.answer(form.of(found == null ? null : ExpiringValue.keyExpiresAtMillis(found), keyspace)));
     }
 }

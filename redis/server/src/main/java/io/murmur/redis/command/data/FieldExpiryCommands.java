@@ -9,7 +9,6 @@ import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -60,21 +59,15 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     private void getAndExpire(CommandCall call) {
-        CommandRequest request = call.request();
-        int place = 2;
-        while (place < request.size() && !request.is(place, "FIELDS")) {
-            place++;
-        }
-        List<byte[]> names = PartNames.FIELDS.toTheEnd(request, place, 1);
-        SetOptions options = SetOptions.ofReading(request, 2, place);
+        PartOptions options = new PartOptions(call.request(), PartNames.FIELDS, 1, keyspace);
         long now = keyspace.wallMillis();
-        Lifetime said = options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(request, keyspace);
+        List<byte[]> names = options.named();
         hashes.change(
                 call,
                 hash -> each(names, name -> {
                     Reply value = value(hash, name);
-                    if (said != null) {
-                        PartExpiryCommands.expire(hash, name, said.expiresAtMillis(null, now), null, now);
+                    if (options.isTimed()) {
+                        PartExpiryCommands.expire(hash, name, options.expiresAtMillis(null), null, now);
                     }
                     return value;
                 }));

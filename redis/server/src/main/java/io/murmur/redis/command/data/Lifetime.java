@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.redis.value.ExpiringValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,9 @@ sealed interface Lifetime {
     record Kept(Lifetime otherwise) implements Lifetime {
         @Override
         public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
-            return current == null ? otherwise.expiresAtMillis(null, nowMillis) : current.expiresAtMillis();
+            return current == null
+                    ? otherwise.expiresAtMillis(null, nowMillis)
+                    : ExpiringValue.keyExpiresAtMillis(current);
         }
     }
 }

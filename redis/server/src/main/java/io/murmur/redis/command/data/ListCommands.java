@@ -204,11 +204,11 @@ public final class ListCommands implements CommandGroup {
     }
 
     private void remove(CommandCall call) {
-        long count = call.request().integer(2);
+        long count = call.request().negatableInteger(2);
         Word element = word(call, 3);
         lists.change(call, list -> {
             List<Integer> places = places(list.elements(), element, count < 0, 0);
-            long most = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
+            long most = count == 0 ? Long.MAX_VALUE : Math.abs(count);
             List<Integer> removed = places.stream()
                     .limit(most)
                     .sorted(Collections.reverseOrder())
@@ -257,14 +257,11 @@ public final class ListCommands implements CommandGroup {
             if (at + 1 == request.size()) {
                 throw CommandRefusal.syntax();
             } else if (request.is(at, "RANK")) {
-                rank = request.integer(at + 1);
-                if (rank == 0 || rank == Long.MIN_VALUE) {
+                rank = request.negatableInteger(at + 1);
+                if (rank == 0) {
                     throw new CommandRefusal(
-                            rank == 0
-                                    ? "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ..."
-                                            + " or use negative to start from the end of the list"
-                                    : "ERR value is out of range, value must between -9223372036854775807 and"
-                                            + " 9223372036854775807");
+                            "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ..."
+                                    + " or use negative to start from the end of the list");
                 }
             } else if (request.is(at, "COUNT")) {
                 count = notNegative(request, at + 1, "ERR COUNT can't be negative");

@@ -26,7 +26,7 @@ record LongDouble(@Nullable BigDecimal value, boolean negative) {
     /** Of the last bit of the least number there is. */
     private static final int MIN_EXPONENT = -16_445;
 
-    private static final BigDecimal GREATEST = new BigDecimal(
+    static final BigDecimal GREATEST = new BigDecimal(
             BigInteger.TWO.pow(SIGNIFICAND_BITS).subtract(BigInteger.ONE).shiftLeft(16_384 - SIGNIFICAND_BITS));
     /** Powers of ten beyond which there is only too much, or nothing. */
     private static final int MAX_POWER = 5000;

@@ -9,13 +9,14 @@ import io.murmur.redis.value.Word;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Words of HSETEX and SADDEX: which parts they write, on which condition, and when these expire. */
+/** Parses HSETEX, HGETEX and SADDEX: the fields or members, the conditions for writing them, and their expiry. */
 final class PartOptions {
 
     private static final List<Expiry> EXPIRIES = List.of(Expiry.EX, Expiry.PX, Expiry.EXAT, Expiry.PXAT);
 
     private final CommandRequest request;
     private final Keyspace keyspace;
+    private final boolean isGet;
     private final String ifAbsent;
     private final String ifPresent;
     private final List<byte[]> named;
@@ -32,11 +33,16 @@ final class PartOptions {
     PartOptions(CommandRequest request, PartNames names, int words, Keyspace keyspace) {
         this.request = request;
         this.keyspace = keyspace;
+        this.isGet = request.name().equals("hgetex");
         String letter = names.name().substring(0, 1);
         this.ifAbsent = letter + "NX";
         this.ifPresent = letter + "XX";
         this.named = names.among(
-                request, 2, words, "ERR invalid number of " + (words == 1 ? "members" : "fields"), this::take);
+                request,
+                2,
+                words,
+                "ERR invalid number of " + (names == PartNames.MEMBERS ? "members" : "fields"),
+                isGet ? this::takeExpiry : this::take);
     }
 
     private int take(int place) {
@@ -48,9 +54,17 @@ final class PartOptions {
             ofKey = only(ofKey, request.is(place, "NX") ? "NX" : "XX", "XX", "NX");
             return place;
         }
-        if (request.is(place, "KEEPTTL")) {
+        return takeExpiry(place);
+    }
+
+    private String optionWithoutTime() {
+        return isGet ? "PERSIST" : "KEEPTTL";
+    }
+
+    private int takeExpiry(int place) {
+        if (request.is(place, optionWithoutTime())) {
             time();
-            keepsExpiry = true;
+            keepsExpiry = !isGet;
             return place;
         }
         for (Expiry expiry : EXPIRIES) {
@@ -75,9 +89,15 @@ final class PartOptions {
 
     private void time() {
         if (isTimed) {
-            throw new CommandRefusal("ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified");
+            throw new CommandRefusal(
+                    "ERR Only one of EX, PX, EXAT, PXAT or " + optionWithoutTime() + " arguments can be specified");
         }
         isTimed = true;
+    }
+
+    /** Returns whether the request has an option about expiry. */
+    boolean isTimed() {
+        return isTimed;
     }
 
     /** Returns the words of all parts. */

@@ -22,9 +22,8 @@ final class RandomChoice {
      * @throws CommandRefusal when it is none, or too great
      */
     static long count(CommandRequest request, int place, boolean isOfPairs) {
-        long count = request.integer(place);
-        long least = isOfPairs ? Long.MIN_VALUE / 2 : -Long.MAX_VALUE;
-        if (count < least || count > -least) {
+        long count = request.negatableInteger(place);
+        if (isOfPairs && Math.abs(count) > Long.MAX_VALUE / 2) {
             throw new CommandRefusal("ERR value is out of range");
         }
         return count;

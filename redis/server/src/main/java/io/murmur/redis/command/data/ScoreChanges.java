@@ -84,7 +84,7 @@ final class ScoreChanges {
         for (Scored each : members) {
             Double former = set.score(each.member());
             double next = increments && former != null ? former + each.score() : each.score();
-            if (Double.isNaN(next)) {
+            if (Double.isNaN(next) && !onlyNew) {
                 throw new CommandRefusal("ERR resulting score is not a number (NaN)");
             }
             boolean isTaken = former == null

@@ -7,32 +7,37 @@ import io.murmur.redis.value.ScoredMembers.Scored;
 import io.murmur.redis.value.Word;
 import java.util.Arrays;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Ranges of a sorted set, by scores as {@code (1.5} or by words as {@code [a}. */
 final class ScoreRange {
 
-    private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
+    private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
+    private static final Pattern HEXADECIMAL =
+            Pattern.compile("[+-]?0[xX](\\p{XDigit}++\\.?\\p{XDigit}*|\\.\\p{XDigit}+)([pP][+-]?\\d+)?");
     private static final Pattern INFINITY = Pattern.compile("([+-]?)(?i:inf|infinity)");
 
     private ScoreRange() {}
 
-    /** Returns the number that a word is, or an infinity; null when it is neither. */
+    /** Parses a number or an infinity. Returns null if the word is neither, or overflows or underflows a double. */
     static @Nullable Double number(byte[] word) {
-        String text = new String(word, ISO_8859_1);
+        return parse(new String(word, ISO_8859_1), true);
+    }
+
+    private static @Nullable Double parse(String text, boolean checksRange) {
         if (INFINITY.matcher(text).matches()) {
             return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
         }
-        Double number = NUMBER.matcher(text).matches() ? Double.valueOf(text) : null;
-        return number == null || number.isInfinite() ? null : number;
-    }
-
-    /** As {@link #number}, with spaces before it, and 0 for nothing, as {@code strtod} has it. */
-    static @Nullable Double numberOrNothing(byte[] word) {
-        return word.length == 0
-                ? Double.valueOf(0)
-                : number(new String(word, ISO_8859_1).stripLeading().getBytes(ISO_8859_1));
+        Matcher parts = NUMBER.matcher(text);
+        boolean isDecimal = parts.matches();
+        if (!isDecimal && !parts.usePattern(HEXADECIMAL).matches()) {
+            return null;
+        }
+        double number = Double.parseDouble(isDecimal || parts.group(2) != null ? text : text + "p0");
+        boolean underflows = number == 0 && parts.group(1).chars().anyMatch(digit -> digit > '0');
+        return checksRange && (underflows || Double.isInfinite(number)) ? null : (Double) number;
     }
 
     /** @throws CommandRefusal when a word is no score */
@@ -60,7 +65,7 @@ final class ScoreRange {
 
     private static double bound(byte[] bound) {
         byte[] word = isOpen(bound) ? Arrays.copyOfRange(bound, 1, bound.length) : bound;
-        Double number = numberOrNothing(word);
+        Double number = parse(word.length == 0 ? "0" : new String(word, ISO_8859_1).stripLeading(), false);
         if (number == null) {
             throw new CommandRefusal("ERR min or max is not a float");
         }

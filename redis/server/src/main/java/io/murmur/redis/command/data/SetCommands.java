@@ -284,7 +284,7 @@ public final class SetCommands implements CommandGroup {
     }
 
     private void count(CommandCall call, Algebra algebra) {
-        CountedKeys keys = CountedKeys.of(call.request(), 1);
+        CountedKeys keys = CountedKeys.of(call.request(), 1, "ERR Number of keys can't be greater than number of args");
         // Where an estimate would do the number itself does as well.
         long limit = keys.limit(call.request(), algebra == Algebra.UNION ? "APPROX" : null);
         sets.readAll(call, keys.keys(), all -> {

@@ -48,10 +48,10 @@ final class SetOptions {
         return options;
     }
 
-    /** Those of GETEX and HGETEX. */
-    static SetOptions ofReading(CommandRequest request, int from, int to) {
+    /** Those of GETEX. */
+    static SetOptions ofReading(CommandRequest request) {
         SetOptions options = new SetOptions();
-        for (int at = from; at < to; at++) {
+        for (int at = 2; at < request.size(); at++) {
             if (request.is(at, "PERSIST") && options.expiry == null) {
                 options.persists = true;
             } else {

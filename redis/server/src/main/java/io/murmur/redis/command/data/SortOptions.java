@@ -109,7 +109,7 @@ final class SortOptions {
     }
 
     private static double score(byte[] weight) {
-        Double score = ScoreRange.numberOrNothing(weight);
+        Double score = ScoreRange.number(weight);
         if (score == null) {
             throw new CommandRefusal("ERR One or more scores can't be converted into double");
         }

@@ -14,8 +14,10 @@ import io.murmur.redis.value.ScoredMembers;
 import io.murmur.redis.value.ScoredMembers.Scored;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** ZUNION, ZINTER, ZDIFF and the like: what is made of several sorted sets, or of sets, whose members have the score 1. */
@@ -112,32 +114,38 @@ public final class SortedSetAlgebra implements CommandGroup {
                 return Combination::sum;
             }
             if (request.is(at, "MIN")) {
-                return Math::min;
+                return (a, b) -> b < a ? b : a;
             }
             if (request.is(at, "MAX")) {
-                return Math::max;
+                return (a, b) -> b > a ? b : a;
             }
             throw CommandRefusal.syntax();
         }
 
         /** Of opposite infinities it is 0, as in Redis. */
         private static double sum(double a, double b) {
-            double sum = a + b;
-            return Double.isNaN(sum) ? 0 : sum;
+            return zeroIfNaN(a + b);
+        }
+
+        private static double zeroIfNaN(double score) {
+            return Double.isNaN(score) ? 0 : score;
         }
 
         ScoredMembers of(List<ScoredMembers> sets) {
             ScoredMembers result = new ScoredMembers();
-            for (int i = 0; i < sets.size(); i++) {
-                if (operation != Operation.UNION && i > 0) {
-                    break;
-                }
+            List<Integer> order =
+                    new ArrayList<>(IntStream.range(0, sets.size()).boxed().toList());
+            if (operation != Operation.DIFFERENCE) {
+                // Rounding makes a sum depend on its order. Redis starts with the smallest set.
+                order.sort(Comparator.comparingInt(i -> sets.get(i).size()));
+            }
+            for (int i : operation == Operation.UNION ? order : order.subList(0, 1)) {
                 for (Scored each : sets.get(i).sorted()) {
                     Double score;
                     if (operation == Operation.UNION) {
-                        score = union(result.score(each.member()), weighted(each.score(), i));
+                        score = union(result.score(each.member()), zeroIfNaN(weighted(each.score(), i)));
                     } else {
-                        score = score(sets, each);
+                        score = score(sets, order, each);
                     }
                     if (score != null) {
                         result.put(each.member(), score);
@@ -148,8 +156,7 @@ public final class SortedSetAlgebra implements CommandGroup {
         }
 
         private double weighted(double score, int set) {
-            double weighted = isCounting ? weights[set] : score * weights[set];
-            return Double.isNaN(weighted) ? 0 : weighted;
+            return isCounting ? weights[set] : score * weights[set];
         }
 
         private double union(@Nullable Double former, double next) {
@@ -157,9 +164,9 @@ public final class SortedSetAlgebra implements CommandGroup {
         }
 
         /** Of a member of the first set, null when it is not in the result. */
-        private @Nullable Double score(List<ScoredMembers> sets, Scored first) {
-            double score = weighted(first.score(), 0);
-            for (int i = 1; i < sets.size(); i++) {
+        private @Nullable Double score(List<ScoredMembers> sets, List<Integer> order, Scored first) {
+            double score = zeroIfNaN(weighted(first.score(), order.getFirst()));
+            for (int i : order.subList(1, order.size())) {
                 Double other = sets.get(i).score(first.member());
                 if ((other == null) == (operation == Operation.INTERSECTION)) {
                     return null;

@@ -272,7 +272,10 @@ public final class SortedSetCommands implements CommandGroup {
     private void rank(CommandCall call, boolean isReversed) {
         CommandRequest request = call.request();
         boolean withScore = request.size() == 4 && request.is(3, "WITHSCORE");
-        if (request.size() > 4 || (request.size() == 4 && !withScore)) {
+        if (request.size() > 4) {
+            throw new CommandRefusal("ERR wrong number of arguments for '" + request.name() + "' command");
+        }
+        if (request.size() == 4 && !withScore) {
             throw CommandRefusal.syntax();
         }
         Word member = word(call, 2);

@@ -26,7 +26,6 @@ final class SortedSetRange {
     private By by;
     private boolean isReversed;
     private boolean withScores;
-    private boolean hasLimit;
     private long offset;
     private long count = -1;
     private @Nullable Predicate<Scored> range;
@@ -56,13 +55,6 @@ final class SortedSetRange {
                 at = it.takeOption(at);
             }
         }
-        if (it.hasLimit && it.by == By.PLACE) {
-            throw new CommandRefusal(
-                    "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
-        }
-        if (it.withScores && it.by == By.WORD) {
-            throw new CommandRefusal("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
-        }
         it.readEnds();
         return it;
     }
@@ -72,9 +64,6 @@ final class SortedSetRange {
         SortedSetRange it = new SortedSetRange(request, 2, by, isReversed);
         for (int at = 4; at < request.size(); at++) {
             at = it.takeOption(at);
-        }
-        if ((it.hasLimit && by == By.PLACE) || (it.withScores && by == By.WORD)) {
-            throw CommandRefusal.syntax();
         }
         it.readEnds();
         return it;
@@ -86,7 +75,6 @@ final class SortedSetRange {
             return at;
         }
         if (request.is(at, "LIMIT") && at + 2 < request.size()) {
-            hasLimit = true;
             offset = request.integer(at + 1);
             count = request.integer(at + 2);
             return at + 2;
@@ -95,6 +83,13 @@ final class SortedSetRange {
     }
 
     private void readEnds() {
+        if (count != -1 && by == By.PLACE) {
+            throw new CommandRefusal(
+                    "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+        }
+        if (withScores && by == By.WORD) {
+            throw new CommandRefusal("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+        }
         byte[] from = request.word(isReversed ? greatest : least);
         byte[] to = request.word(isReversed ? least : greatest);
         switch (by) {
@@ -124,7 +119,7 @@ final class SortedSetRange {
         if (offset < 0 || offset >= all.size()) {
             return List.of();
         }
-        long end = count < 0 ? all.size() : Math.min(all.size(), offset + count);
+        long end = count < 0 ? all.size() : offset + Math.min(all.size() - offset, count);
         return all.subList((int) offset, (int) end);
     }
 

@@ -49,7 +49,11 @@ final class StringChanges {
 
     /** As {@link #bulk}, and nil for what is no string. */
     static Reply bulkOrNil(Cell.@Nullable Live current) {
-        return current == null || TaggedValue.kindOf(current.value()) != null ? Reply.NIL : bulk(current);
+        return isStringOrAbsent(current) ? bulk(current) : Reply.NIL;
+    }
+
+    static boolean isStringOrAbsent(Cell.@Nullable Live current) {
+        return current == null || TaggedValue.kindOf(current.value()) == null;
     }
 
     /** Puts a value, or removes the key when the value would have expired by now. */

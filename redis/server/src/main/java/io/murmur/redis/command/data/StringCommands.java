@@ -263,8 +263,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void getAndExpire(CommandCall call) {
-        SetOptions options =
-                SetOptions.ofReading(call.request(), 2, call.request().size());
+        SetOptions options = SetOptions.ofReading(call.request());
         Lifetime said = options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
         if (said != null) {
             change(call, StringChanges.getAndExpire(said));
@@ -433,6 +432,9 @@ public final class StringCommands implements CommandGroup {
         boolean lengthOnly = wantsLength;
         CommonMatches matches = wantsMatches ? new CommonMatches(leastLength, withLengths) : null;
         keyspace.getAll(call, request.words(1).subList(0, 2), found -> {
+            if (!found.stream().allMatch(StringChanges::isStringOrAbsent)) {
+                throw new CommandRefusal("ERR The specified keys must contain string values");
+            }
             byte[] first = bytes(found.get(0));
             byte[] second = bytes(found.get(1));
             if (CommonSubsequence.isTooMuch(first, second)) {
@@ -467,7 +469,12 @@ public final class StringCommands implements CommandGroup {
         if (condition == null) {
             throw new CommandRefusal("ERR wrong number of arguments for 'delex' command");
         }
-        delete(call, condition);
+        delete(call, current -> {
+            if (!StringChanges.isStringOrAbsent(current)) {
+                throw new CommandRefusal("ERR Key should be of string type if conditions are specified");
+            }
+            return condition.isMetBy(current);
+        });
     }
 
     private void delete(CommandCall call, Condition condition) {
@@ -484,9 +491,10 @@ public final class StringCommands implements CommandGroup {
 
     private void setAllWithOptions(CommandCall call) {
         CommandRequest request = call.request();
-        long count = request.integer(1);
+        String invalid = "ERR invalid numkeys value";
+        long count = CommandRequest.integer(request.word(1), invalid);
         if (count < 1 || count > Integer.MAX_VALUE) {
-            throw new CommandRefusal("ERR invalid numkeys value");
+            throw new CommandRefusal(invalid);
         }
         if (count * 2 + 2 > request.size()) {
             throw new CommandRefusal("ERR wrong number of key-value pairs");

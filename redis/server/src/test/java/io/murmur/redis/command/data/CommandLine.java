@@ -158,6 +158,8 @@ public final class CommandLine {
             case Reply.Rows rows ->
                 list(rows.rows().stream().flatMap(List::stream).toList());
             case Reply.Real real -> "\"" + Reply.Real.text(real.value()) + "\"";
+            case Reply.Decimal number -> '"' + number.text() + '"';
+            case Reply.BigNumber number -> '"' + number.text() + '"';
             case Reply.Truth truth -> truth.value() ? "1" : "0";
             case Reply.Verbatim verbatim -> quoted(verbatim.text().getBytes(ISO_8859_1));
         };

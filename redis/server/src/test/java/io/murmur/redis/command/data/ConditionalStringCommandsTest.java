@@ -102,9 +102,9 @@ final class ConditionalStringCommandsTest {
                 > INCREX n BYINT 5 UBOUND 8 SATURATE
                 [8, 2]
                 > INCREX n BYINT 5 UBOUND 4 SATURATE
-                [8, 0]
+                [4, -4]
                 > INCREX n BYINT -20 LBOUND 0 SATURATE
-                [0, -8]
+                [0, -4]
                 > TTL n
                 10
                 > INCREX n EX 99 ENX

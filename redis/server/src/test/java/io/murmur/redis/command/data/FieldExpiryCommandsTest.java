@@ -130,4 +130,60 @@ final class FieldExpiryCommandsTest {
                 0
                 """);
     }
+
+    @Test
+    void keyKeepsItsTtlWhileAllFieldsExpireEarlier() {
+        transcript.check("""
+                > HSET h a 1
+                1
+                > EXPIRE h 900
+                1
+                > HEXPIRE h 90 FIELDS 1 a
+                [1]
+                > TTL h
+                900
+                > HSET h b 2
+                1
+                > TTL h
+                900
+                """);
+        transcript.commands.keyspace.pass(900_000);
+        transcript.check("> EXISTS h\n0\n");
+    }
+
+    @Test
+    void fieldTtlIsNotTheTtlOfTheKey() {
+        transcript.check("""
+                > HSETEX k EX 100 FIELDS 1 a 1
+                1
+                > TTL k
+                -1
+                > EXPIRE k 900 NX
+                1
+                > COPY k copy
+                1
+                > SET copy text KEEPTTL
+                OK
+                > TTL copy
+                900
+                > PERSIST k
+                1
+                > TTL k
+                -1
+                """);
+        transcript.commands.keyspace.pass(100_000);
+        transcript.check("> EXISTS k\n0\n");
+    }
+
+    @Test
+    void hgetexWithZeroTtlDeletesTheField() {
+        transcript.check("""
+                > HSET h a 1
+                1
+                > HGETEX h EX 0 FIELDS 1 a
+                ["1"]
+                > EXISTS h
+                0
+                """);
+    }
 }

@@ -172,4 +172,20 @@ final class MemberExpiryCommandsTest {
                 -1
                 """);
     }
+
+    @Test
+    void memberTtlIsNotTheTtlOfTheKey() {
+        transcript.check("""
+                > SADDEX s EX 90 MEMBERS 1 a
+                1
+                > TTL s
+                -1
+                > EXPIRE s 900
+                1
+                > SADD s b
+                1
+                > TTL s
+                900
+                """);
+    }
 }
