@@ -50,6 +50,11 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - name: Install micromamba, which fetches Redis and Valkey for the differential test
+        if: matrix.stage == 'redis-clients' || matrix.stage == 'soak-redis'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run ${{ matrix.stage }}
       - name: Keep the reports and logs of a failed stage
         if: failure()

@@ -1,0 +1,218 @@
+package io.murmur.testing.redis.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.testing.redis.differential.ServerDriver.Outcome;
+import io.murmur.testsupport.EmbeddedMurmur;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends the same random commands to Murmur, Redis and Valkey, and fails where Murmur differs from both in a reply or in
+ * the resulting data. Keys on which the servers disagree are deleted, so one run reports all kinds of difference.
+ */
+@Tag("redis")
+@Timeout(1800)
+class DifferentialTest {
+
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int LANES = 128;
+
+    /** {@code OBJECT} reports internals, and {@code CLUSTERSCAN} needs a Valkey in cluster mode. */
+    private static final Set<String> EXCLUDED = Set.of("OBJECT", "CLUSTERSCAN");
+
+    private static final String LIBRARY = """
+            #!lua name=differential
+            redis.register_function('unpack', function(keys, args) return redis.call(unpack(args)) end)
+            redis.register_function{function_name = 'unpack_ro', flags = {'no-writes'},
+              callback = function(keys, args) return redis.pcall(unpack(args)) end}
+            """;
+
+    private final Map<String, String> lastState = new HashMap<>();
+    private final Set<String> succeeded = new TreeSet<>();
+    private final Map<String, String> shortestExampleByKind = new TreeMap<>();
+    private int differences;
+
+    @Test
+    void matchesRedisOrValkey(@TempDir Path folder) throws IOException {
+        compare(folder, Integer.getInteger("steps", 20_000));
+    }
+
+    @Test
+    @Tag("soak")
+    void matchesRedisOrValkeyInLongRun(@TempDir Path folder) throws IOException {
+        compare(folder, 200_000);
+    }
+
+    private static OriginalRedis start(String name, String version, Path folder) throws IOException {
+        Path executable = Path.of(System.getenv("HOME"), ".cache/murmur", name + "-" + version, "bin", name);
+        assertThat(executable)
+                .as("run testing/redis-compatibility/install-servers first")
+                .isExecutable();
+        // A high timer frequency makes blocking commands time out promptly.
+        return OriginalRedis.start(
+                executable, folder, "--hz", "500", "--locale-collate", "C", "--proto-max-bulk-len", "8mb");
+    }
+
+    private void compare(Path folder, int steps) throws IOException {
+        Normalizer normalizer = new Normalizer();
+        CommandGenerator generator = new CommandGenerator(SEED);
+        try (OriginalRedis redisServer = start("redis-server", "8.8.0", folder);
+                OriginalRedis valkeyServer = start("valkey-server", "9.1.0", folder);
+                EmbeddedMurmur node = EmbeddedMurmur.startWithRedisPort();
+                ServerDriver murmur = new ServerDriver(node.redisPort(), normalizer);
+                ServerDriver redis = new ServerDriver(redisServer.port(), normalizer);
+                ServerDriver valkey = new ServerDriver(valkeyServer.port(), normalizer)) {
+            List<ServerDriver> servers = List.of(murmur, redis, valkey);
+            for (ServerDriver server : servers) {
+                server.call("FUNCTION", "LOAD", LIBRARY);
+            }
+            for (int round = 0; round * LANES < steps; round++) {
+                run(servers, IntStream.range(0, LANES).mapToObj(generator::next).toList());
+                run(servers, List.of(generator.step("<global>", round % LANES)));
+            }
+            run(servers, List.of(generator.step("<flush>", 0)));
+
+            assertThat(differences)
+                    .withFailMessage(
+                            "%d of %d steps differ with -Dseed=%d. One example of each kind:%n%s",
+                            differences, steps, SEED, String.join("\n", shortestExampleByKind.values()))
+                    .isZero();
+
+            Set<String> comparable = dataCommands(redis);
+            comparable.addAll(dataCommands(valkey));
+            comparable.retainAll(dataCommands(murmur));
+            comparable.removeAll(EXCLUDED);
+            assertThat(succeeded).as("commands that succeeded at least once").containsAll(comparable);
+        }
+    }
+
+    private static Set<String> dataCommands(ServerDriver server) throws IOException {
+        Set<String> names = new TreeSet<>();
+        for (String category : List.of("string", "bitmap", "hash", "list", "set", "sortedset", "keyspace")) {
+            for (Resp name : server.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", category)
+                    .items()) {
+                names.add(name.text().replaceAll("\\|.*", "").toUpperCase(Locale.ROOT));
+            }
+        }
+        return names;
+    }
+
+    /** Runs steps of different lanes concurrently, and leaves all servers with equal data. */
+    private void run(List<ServerDriver> servers, List<Step> steps) throws IOException {
+        for (ServerDriver server : servers) {
+            server.send(steps);
+        }
+        List<String> delete = new ArrayList<>(List.of("DEL"));
+        for (Step step : steps) {
+            Outcome murmur = servers.get(0).receive(step);
+            Outcome redis = servers.get(1).receive(step);
+            Outcome valkey = servers.get(2).receive(step);
+            check(step, murmur, redis, valkey);
+            murmur.state().forEach((key, state) -> {
+                boolean isEqual = state.equals(redis.state().get(key))
+                        && state.equals(valkey.state().get(key));
+                lastState.put(key, isEqual ? state : Outcome.ABSENT);
+                if (!isEqual) {
+                    delete.add(key);
+                }
+            });
+        }
+        if (delete.size() > 1) {
+            for (ServerDriver server : servers) {
+                server.call(delete.toArray(String[]::new));
+            }
+        }
+    }
+
+    private void check(Step step, Outcome murmur, Outcome redis, Outcome valkey) {
+        for (int i = 0; i < step.commands().size(); i++) {
+            String name = Step.unwrap(step.commands().get(i)).getFirst();
+            Resp actual = murmur.replies().get(i);
+            if (!actual.isError()) {
+                succeeded.add(name);
+            }
+            if (!matches(step, actual, redis, i) && !matches(step, actual, valkey, i)) {
+                Resp expected = redis.replies().get(i);
+                String subject = name.equals("EVAL") ? step.commands().get(i).get(1) : name;
+                report(
+                        subject + kind(actual) + kind(expected),
+                        step,
+                        actual,
+                        expected,
+                        valkey.replies().get(i));
+                return;
+            }
+        }
+        // A server that replied differently, for example because it lacks the command, is no reference for the data.
+        List<Outcome> references = new ArrayList<>(List.of(redis, valkey));
+        if (murmur.replies().equals(redis.replies()) || murmur.replies().equals(valkey.replies())) {
+            references.removeIf(reference -> !reference.replies().equals(murmur.replies()));
+        }
+        if (references.stream().noneMatch(reference -> reference.state().equals(murmur.state()))) {
+            report(
+                    Step.unwrap(step.commands().getLast()).getFirst(),
+                    step,
+                    murmur.state(),
+                    redis.state(),
+                    valkey.state());
+        }
+    }
+
+    /** Murmur validates arguments first. For some commands, Redis first replies that a key is absent or of the wrong type. */
+    private static boolean matches(Step step, Resp actual, Outcome reference, int index) {
+        Resp expected = reference.replies().get(index);
+        if (actual.equals(expected)) {
+            return true;
+        }
+        boolean isAboutKey = expected.isError()
+                ? expected.text()
+                        .matches("WRONGTYPE .*|ERR no such key|ERR The specified keys must contain string values")
+                : !step.keys().isEmpty()
+                        && Outcome.ABSENT.equals(
+                                reference.state().get(step.keys().getFirst()));
+        return step.isMalformed() && actual.isError() && isAboutKey;
+    }
+
+    private static String kind(Resp reply) {
+        return reply.type() + (reply.isError() ? reply.text().replaceAll("\\d| script: .*", "") : "");
+    }
+
+    private void report(String kind, Step step, Object murmur, Object redis, Object valkey) {
+        differences++;
+        String example = "RESP%d %s%n  before %s%n  Murmur %s%n  Redis  %s%n  Valkey %s"
+                .formatted(
+                        ServerDriver.protocol(step.lane()),
+                        printable(step.commands()),
+                        printable(step.keys().stream()
+                                .map(key -> lastState.getOrDefault(key, Outcome.ABSENT))
+                                .toList()),
+                        printable(murmur),
+                        printable(redis),
+                        printable(valkey));
+        shortestExampleByKind.merge(kind, example, (a, b) -> a.length() <= b.length() ? a : b);
+    }
+
+    private static String printable(Object value) {
+        return value.toString()
+                .replaceAll("(long){2,}+", "long...")
+                .chars()
+                .mapToObj(c -> c >= ' ' && c <= '~' ? Character.toString(c) : "\\x%02x".formatted(c))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,94 @@
+package io.murmur.testing.redis.differential;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Runs steps on one server, over several connections of which half use RESP3. */
+final class ServerDriver implements AutoCloseable {
+
+    private static final int CONNECTIONS = 16;
+
+    /**
+     * The normalized result of a step.
+     *
+     * @param replies one for each command; a queued command has the reply that {@code EXEC} returned for it
+     * @param state the value and the expiry time of each key afterwards, or {@link #ABSENT}
+     */
+    record Outcome(List<Resp> replies, Map<String, String> state) {
+        static final String ABSENT = "absent";
+    }
+
+    private final List<Pipeline> connections = new ArrayList<>();
+    private final Normalizer normalizer;
+
+    ServerDriver(int port, Normalizer normalizer) throws IOException {
+        this.normalizer = normalizer;
+        for (int lane = 0; lane < CONNECTIONS; lane++) {
+            connections.add(new Pipeline(port));
+            connection(lane).call("HELLO", Integer.toString(protocol(lane)));
+        }
+    }
+
+    static int protocol(int lane) {
+        return 2 + lane % 2;
+    }
+
+    private Pipeline connection(int lane) {
+        return connections.get(lane % CONNECTIONS);
+    }
+
+    Resp call(String... command) throws IOException {
+        return connection(0).call(command);
+    }
+
+    /** Sends the steps without waiting. Each must then be passed to {@link #receive}, in the same order. */
+    void send(List<Step> steps) throws IOException {
+        for (Step step : steps) {
+            Pipeline connection = connection(step.lane());
+            step.commands().forEach(connection::add);
+            for (String key : step.keys()) {
+                connection.add(List.of("DUMP", key));
+                connection.add(List.of("PEXPIRETIME", key));
+            }
+        }
+        for (Pipeline connection : connections) {
+            connection.flush();
+        }
+    }
+
+    Outcome receive(Step step) throws IOException {
+        Pipeline connection = connection(step.lane());
+        List<Resp> replies = new ArrayList<>();
+        for (List<String> command : step.commands()) {
+            Resp reply = connection.read();
+            if (command.getFirst().equals("EXEC")) {
+                int count = reply.items().size();
+                replies.subList(replies.size() - count, replies.size())
+                        .removeIf(each -> each.text().equals("QUEUED"));
+                replies.addAll(reply.items());
+                reply = reply.withItems(List.of());
+            }
+            replies.add(reply);
+        }
+        for (int i = 0; i < replies.size(); i++) {
+            replies.set(i, normalizer.normalize(step.commands().get(i), replies.get(i)));
+        }
+        Map<String, String> state = new TreeMap<>();
+        for (String key : step.keys()) {
+            Resp value = normalizer.normalize(List.of("DUMP"), connection.read());
+            Resp expiry = normalizer.normalize(List.of("PEXPIRETIME"), connection.read());
+            state.put(key, value.type() == Resp.NULL ? Outcome.ABSENT : value.text() + " expires " + expiry.text());
+        }
+        return new Outcome(replies, state);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Pipeline connection : connections) {
+            connection.close();
+        }
+    }
+}
