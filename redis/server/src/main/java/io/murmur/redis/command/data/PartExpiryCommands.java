@@ -110,7 +110,8 @@ final class PartExpiryCommands<C extends TimedParts<?>> {
             collection.remove(name);
             return Reply.number(2);
         }
-        if (nextMillis != former) {
+        // Setting the same time again is a write, which WATCH detects.
+        if (nextMillis != Cell.NEVER || former != Cell.NEVER) {
             collection.expireAt(name, nextMillis);
         }
         return Reply.ONE;

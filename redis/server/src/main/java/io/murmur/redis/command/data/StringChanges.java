@@ -92,7 +92,7 @@ final class StringChanges {
                 return new Step.Keep<>(Reply.NIL);
             }
             long expiresAt = lifetime.expiresAtMillis(current, now);
-            return expiresAt == current.expiresAtMillis()
+            return expiresAt == Cell.NEVER && current.expiresAtMillis() == Cell.NEVER
                     ? new Step.Keep<>(bulk(current))
                     : put(bytes(current), expiresAt, now, bulk(current));
         };

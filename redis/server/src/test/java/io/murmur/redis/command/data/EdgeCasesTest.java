@@ -74,4 +74,30 @@ final class EdgeCasesTest {
                 ["1234.56779999999999997", "1234.56779999999999997"]
                 """);
     }
+
+    @Test
+    void settingTheSameExpiryAgainAbortsATransaction() {
+        transcript.check("""
+                > HSETEX h EX 9 FIELDS 1 a 1
+                1
+                > WATCH h
+                OK
+                > HEXPIRE h 9 FIELDS 1 a
+                [1]
+                > MULTI
+                OK
+                > EXEC
+                nil
+                > SET s a EX 9
+                OK
+                > WATCH s
+                OK
+                > GETEX s EX 9
+                "a"
+                > MULTI
+                OK
+                > EXEC
+                nil
+                """);
+    }
 }
