@@ -6,12 +6,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.FileRegion;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -20,6 +23,9 @@ import java.util.function.LongSupplier;
  *
  * <p>Above the limit, the slowest consumers are disconnected: those with the greatest product of buffered bytes and time
  * since their last completed write. Size alone would select a client that is just reading a large reply.
+ *
+ * <p>The array of a {@link LongWrite} counts once, however many connections send it. Otherwise one large message to many
+ * subscribers would disconnect them before they could read it.
  *
  * <p>Thread-safe. A connection whose socket accepts its short replies at once touches no shared state.
  */
@@ -35,7 +41,12 @@ public final class ClientBuffers {
     private final LongSupplier nanoClock;
     private final Consumer<String> log;
     private final Map<Account, Backlog> backlogs = new HashMap<>();
-    private long usedBytes;
+    private final IdentityHashMap<byte[], Integer> writesByArray = new IdentityHashMap<>();
+    private long backlogBytes;
+
+    /** The part of {@link #backlogBytes} that counts an array more than once. */
+    private long duplicateBytes;
+
     private long evictions;
 
     private record Backlog(long bytes, long sinceNanos) {
@@ -60,7 +71,7 @@ public final class ClientBuffers {
     }
 
     public synchronized long usedBytes() {
-        return usedBytes;
+        return Math.max(0, backlogBytes - duplicateBytes);
     }
 
     /** Returns how many clients have been disconnected to stay within the limit. */
@@ -87,12 +98,12 @@ public final class ClientBuffers {
         }
         long now = nanoClock.getAsLong();
         Backlog former = backlogs.remove(account);
-        usedBytes += bytes - (former == null ? 0 : former.bytes());
+        backlogBytes += bytes - (former == null ? 0 : former.bytes());
         if (bytes > 0) {
             backlogs.put(account, new Backlog(bytes, former == null || hasProgressed ? now : former.sinceNanos()));
         }
         List<Account> evicted = new ArrayList<>();
-        while (usedBytes > maxBytes) {
+        while (usedBytes() > maxBytes) {
             Account slowest = Collections.max(
                             backlogs.entrySet(),
                             Comparator.comparingDouble(entry -> entry.getValue().slowness(now)))
@@ -107,7 +118,22 @@ public final class ClientBuffers {
     private synchronized void remove(Account account) {
         account.isRemoved = true;
         Backlog backlog = backlogs.remove(account);
-        usedBytes -= backlog == null ? 0 : backlog.bytes();
+        backlogBytes -= backlog == null ? 0 : backlog.bytes();
+        List.copyOf(account.arrays).forEach(array -> release(account, array));
+    }
+
+    private synchronized void retain(Account account, byte[] array) {
+        if (!account.isRemoved) {
+            account.arrays.add(array);
+            duplicateBytes += writesByArray.merge(array, 1, Integer::sum) > 1 ? array.length : 0;
+        }
+    }
+
+    private synchronized void release(Account account, byte[] array) {
+        if (account.arrays.remove(array)
+                && writesByArray.computeIfPresent(array, (same, writes) -> writes > 1 ? writes - 1 : null) != null) {
+            duplicateBytes -= array.length;
+        }
     }
 
     /** Measures the buffers of one connection. Confined to its event loop. */
@@ -115,6 +141,10 @@ public final class ClientBuffers {
 
         private final Channel channel;
         private final LongSupplier otherBytes;
+
+        /** The arrays of pending long writes. Guarded by the enclosing instance. */
+        private final Queue<byte[]> arrays = new ArrayDeque<>(0);
+
         private long pendingBytes;
         private long reportedBytes;
         private boolean isSocketFull;
@@ -135,10 +165,17 @@ public final class ClientBuffers {
             long bytes = WRITE_OVERHEAD_BYTES
                     + (kept instanceof FileRegion region ? region.count() : ((ByteBuf) kept).capacity());
             pendingBytes += bytes;
+            byte[] array = kept instanceof LongWrite value ? value.wholeArray() : null;
+            if (array != null) {
+                retain(this, array);
+            }
             context.write(kept, promise.unvoid()).addListener(done -> {
                 pendingBytes -= bytes;
                 if (reportedBytes > 0) {
                     report(true);
+                }
+                if (array != null) {
+                    release(this, array);
                 }
             });
             update();

@@ -10,6 +10,7 @@ import io.netty.util.AbstractReferenceCounted;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A long array on its way into a socket. Netty would copy all of it into direct memory as soon as it is written, and keep the copy until the
@@ -28,7 +29,7 @@ public final class LongWrite extends AbstractReferenceCounted implements FileReg
     private final int length;
     private int transferred;
 
-    private LongWrite(byte[] bytes, int from, int length) {
+    LongWrite(byte[] bytes, int from, int length) {
         this.bytes = bytes;
         this.from = from;
         this.length = length;
@@ -50,6 +51,11 @@ public final class LongWrite extends AbstractReferenceCounted implements FileReg
         return isWholeArray && buffer.readableBytes() >= MIN_BYTES
                 ? of(channel, buffer.array(), 0, buffer.array().length)
                 : buffer;
+    }
+
+    /** Returns the array if this writes all of it, or else null. */
+    byte @Nullable [] wholeArray() {
+        return length == bytes.length ? bytes : null;
     }
 
     @Override

@@ -53,6 +53,23 @@ class ClientBuffersTest {
     }
 
     @Test
+    void countsALongMessageOnceForAllSubscribers() {
+        byte[] message = new byte[600_000];
+        List<EmbeddedChannel> subscribers = List.of(stalledWith(1), stalledWith(1), stalledWith(1), stalledWith(1));
+        subscribers.forEach(channel -> channel.writeAndFlush(new LongWrite(message, 0, message.length)));
+        assertThat(subscribers).allMatch(EmbeddedChannel::isOpen);
+
+        subscribers.get(0).unsafe().flush();
+        subscribers.get(1).close();
+        assertThat(buffers.usedBytes()).isBetween(600_000L, 602_000L);
+
+        nowNanos += 1_000_000;
+        stalledWith(500_000);
+        assertThat(subscribers).filteredOn(EmbeddedChannel::isOpen).containsExactly(subscribers.get(0));
+        assertThat(buffers.usedBytes()).isBetween(500_000L, 501_000L);
+    }
+
+    @Test
     void limitsASingleReplyBeforeItIsFlushed() {
         EmbeddedChannel channel = stalledWith(1);
         for (int part = 0; part < 30; part++) {

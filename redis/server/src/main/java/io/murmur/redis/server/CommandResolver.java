@@ -19,9 +19,6 @@ import java.util.List;
 /** Check of what a client asks for: which command it is, at which levels, and whether this client may run it here and now. */
 final class CommandResolver {
 
-    private static final Reply NO_ROOM_FOR_ANSWER = Reply.error(
-            "TRYAGAIN overloaded: too many long answers of this node wait to be read by their clients; nothing was done");
-
     private final RespServer server;
     private final ClientSession session;
     private final Redirects.Way way;
@@ -127,7 +124,7 @@ final class CommandResolver {
         if (answer instanceof Reply.Failed failed && failed.mayDoElsewhere()) {
             return orElsewhere(command, failed);
         }
-        return command.isWrite() || server.hasRoomFor(answer) ? answer : NO_ROOM_FOR_ANSWER;
+        return command.isWrite() ? answer : server.admit(answer);
     }
 
     /** Returns where to go instead, when this took so long that this node was frozen or cut off, and the client routes by itself. */

@@ -78,6 +78,9 @@ public final class RespServer implements Clients {
     /** Answers may take more than requests: most are values that are in memory anyway. */
     private static final int ANSWER_SHARE = 2;
 
+    private static final Reply NO_ROOM_FOR_ANSWER = Reply.error(
+            "TRYAGAIN overloaded: too many long answers of this node wait to be read by their clients; nothing was done");
+
     /** What is queued since MULTI may take such a part of the room for long requests. */
     private static final int QUEUE_PART = 4;
 
@@ -227,13 +230,21 @@ public final class RespServer implements Clients {
         return answerBytes;
     }
 
-    /** Returns whether an answer may wait for its client: a long one may not while others that wait take all that is for them. */
-    boolean hasRoomFor(Reply answer) {
+    /** Returns the reply to a read, or an error if there is no memory to buffer it. */
+    Reply admit(Reply answer) {
         long bytes = answer instanceof Reply.Bulk bulk ? bulk.bytes().length : 0;
         if (answer instanceof Reply.Items items) {
             bytes = ReplyWriter.bytesOf(items);
         }
-        return bytes <= RequestDecoder.FIRST_PART || acceptsLongReplies();
+        if (bytes <= RequestDecoder.FIRST_PART) {
+            return answer;
+        }
+        // Buffers can be twice the size of their content. Exceeding their limit would disconnect other clients too.
+        long maxBytes = buffers.maxBytes() / 2;
+        if (bytes > maxBytes && ReplyWriter.wireBytesOf(answer) > maxBytes) {
+            return Reply.error("ERR the reply exceeds " + maxBytes + " bytes; read less at once, or raise -Xmx");
+        }
+        return acceptsLongReplies() ? answer : NO_ROOM_FOR_ANSWER;
     }
 
     boolean acceptsLongReplies() {

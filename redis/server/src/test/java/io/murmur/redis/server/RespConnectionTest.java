@@ -651,6 +651,20 @@ class RespConnectionTest {
     }
 
     @Test
+    void rejectsAReplyThatExceedsTheBuffersWithoutDisconnectingAnyone() {
+        EmbeddedChannel other = stalledClient();
+        say(other, "long a\n");
+        send("mget a b");
+
+        begun.values().forEach(call -> call.answer(new Reply.Items(Collections.nCopies(250, new Reply.Bulk(LONG)))));
+        channel.runPendingTasks();
+
+        assertThat(List.of(channel, other)).allMatch(EmbeddedChannel::isOpen);
+        assertThat(answers()).startsWith("-ERR the reply exceeds 10485760 bytes");
+        other.close();
+    }
+
+    @Test
     void disconnectsClientsWhoseUnreadRepliesBlockTheLongRepliesOfOthers() {
         List<EmbeddedChannel> clients =
                 IntStream.range(0, 21).mapToObj(i -> stalledClient()).toList();
