@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 public class MessageCodec {
 
     /** The protocol version that this code speaks. */
-    public static final int PROTOCOL = 13;
+    public static final int PROTOCOL = 14;
 
     /** Length and checksum. */
     public static final int HEADER_BYTES = 8;
