@@ -88,6 +88,9 @@ public final class ClockMonitor {
     private int handledSteps;
     private boolean isStarting = true;
 
+    /** The high-water mark at the start of the current evaluation. */
+    private long earlierHighWaterMillis;
+
     /** Whether the cluster time is known. Until then the system time is used in its place. */
     private volatile boolean isSet;
 
@@ -221,6 +224,8 @@ public final class ClockMonitor {
         if (members == 0 || isStopped) {
             return;
         }
+        // Read before the clock: after a stall between the two, a new version would seem to be from the future.
+        earlierHighWaterMillis = highWaterMillis.get();
         Snapshot now = clock.read();
         discardStaleSamples(now);
         List<Sample> agreeing = new ArrayList<>();
@@ -275,7 +280,7 @@ public final class ClockMonitor {
     /** Accepts the system clock as right, and adopts the greatest lead of the nodes that have done the same. */
     private void synchronize(Snapshot now, List<Sample> allies) {
         boolean wasSynchronized = isSynchronized(now);
-        long lead = wasSynchronized || allies.isEmpty() ? now.offsetMillis() : 0;
+        long lead = wasSynchronized || (isSet && allies.isEmpty()) ? now.offsetMillis() : 0;
         for (Sample ally : allies) {
             lead = Math.max(lead, ally.reading().offsetMillis());
         }
@@ -322,7 +327,7 @@ public final class ClockMonitor {
 
     /** Returns {@code offset}, or a greater one if a high-water mark is further ahead than drift can explain. */
     private long coverHighWater(Snapshot now, long offset) {
-        long highest = highWaterMillis.get();
+        long highest = earlierHighWaterMillis;
         for (Sample sample : samples.values()) {
             highest = Math.max(highest, sample.reading().highWaterMillis());
         }
