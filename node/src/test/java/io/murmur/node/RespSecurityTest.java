@@ -109,6 +109,32 @@ class RespSecurityTest {
     }
 
     @Test
+    void notificationsReachOnlyUsersWhoMayReadTheKey() throws Exception {
+        client.say("AUTH root rootroot");
+        files.users(Files.readString(files.file("users.yaml")), SecurityFiles.user("zoe", "{ default.db1: [read] }"));
+        assertThat(client.say("ACL LOAD")).isEqualTo("OK");
+        for (String cache : List.of("orders", "default")) {
+            client.say("SELECT " + cache);
+            assertThat(client.say("CONFIG SET notify-keyspace-events E$")).isEqualTo("OK");
+        }
+        try (RespClient zoe = client();
+                RespClient rita = client()) {
+            zoe.say("AUTH zoe zoezoe");
+            zoe.say("SELECT 1");
+            zoe.say("PSUBSCRIBE *");
+            rita.say("AUTH rita ritarita");
+            rita.say("PSUBSCRIBE *");
+
+            for (String command : List.of("SET orders:1 v", "SET first v", "SELECT 1", "SET second v")) {
+                assertThat(client.say(command)).isEqualTo("OK");
+            }
+
+            assertThat(rita.receive()).contains("__keyevent@0__:set", "first");
+            assertThat(zoe.receive()).contains("__keyevent@1__:set", "second");
+        }
+    }
+
+    @Test
     void usersComeInByPasswordOrTokenAndNobodyElseDoes() throws Exception {
         assertThat(client.say("AUTH alice wrong"))
                 .isEqualTo("(error) WRONGPASS invalid username-password pair or user is disabled.");

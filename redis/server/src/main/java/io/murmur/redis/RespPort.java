@@ -169,7 +169,7 @@ public final class RespPort implements RespServer.Host {
 
     /** Publishes the keyspace notification for a key that has expired. */
     public void expired(Key key) {
-        notices.expired(listeners(key), key.bytes(), events(key));
+        notices.expired(listeners(key), key, events(key));
     }
 
     /** Returns the cache of those who hear of a key: who chooses by prefix is in the port's own. */
@@ -190,7 +190,7 @@ public final class RespPort implements RespServer.Host {
         ClientWrites.each(request, reply, (key, command, change) -> {
             Set<KeyEvent> events = events(key);
             if (!events.isEmpty()) {
-                notices.changed(listeners(key), key.bytes(), events, command, change);
+                notices.changed(listeners(key), key, events, command, change);
             }
         });
     }

@@ -7,11 +7,12 @@ import java.util.Arrays;
  * A pub/sub message or keyspace notification. It travels between nodes in a {@link PubSubMessage.Data}.
  *
  * @param cache that its listeners are in, when it is about a key; empty when it is for all
+ * @param source the cache of that key, which a subscriber must be allowed to read; empty if {@code cache} is
  * @param isSharded whether it was published by SPUBLISH, which has channels of its own
  * @param channel not to be changed
  * @param content not to be changed
  */
-public record Publication(String cache, boolean isSharded, byte[] channel, byte[] content) {
+public record Publication(String cache, String source, boolean isSharded, byte[] channel, byte[] content) {
 
     /** The longest channel name. The channel of a keyspace notification contains a key and may contain a field name. */
     public static final int MAX_CHANNEL_BYTES = 1 << 20;
@@ -20,7 +21,7 @@ public record Publication(String cache, boolean isSharded, byte[] channel, byte[
 
     /** For all. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {
-        this("", isSharded, channel, content);
+        this("", "", isSharded, channel, content);
     }
 
     /** Returns whether the channel or the content is too long to be sent to other nodes. */
@@ -37,6 +38,7 @@ public record Publication(String cache, boolean isSharded, byte[] channel, byte[
     public boolean equals(Object other) {
         return other instanceof Publication that
                 && cache.equals(that.cache)
+                && source.equals(that.source)
                 && isSharded == that.isSharded
                 && Arrays.equals(channel, that.channel)
                 && Arrays.equals(content, that.content);

@@ -43,6 +43,7 @@ final class PubSubCodec {
 
     private static void writePublication(WireWriter out, Publication publication) {
         out.writeText(publication.cache(), CacheSettings.MAX_NAME_LENGTH);
+        out.writeText(publication.source(), CacheSettings.MAX_NAME_LENGTH);
         out.writeByte(publication.isSharded() ? 1 : 0);
         out.writeBytes(publication.channel(), Publication.MAX_CHANNEL_BYTES);
         out.writeBytes(publication.content(), Limits.VALUE_CEILING_BYTES);
@@ -60,6 +61,7 @@ final class PubSubCodec {
 
     private static Publication readPublication(WireReader in) {
         return new Publication(
+                in.readText(CacheSettings.MAX_NAME_LENGTH),
                 in.readText(CacheSettings.MAX_NAME_LENGTH),
                 in.readBoolean(),
                 in.readBytes(Publication.MAX_CHANNEL_BYTES),

@@ -76,7 +76,7 @@ final class Messages {
         Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
         Arbitrary<Publication> publications = Combinators.combine(
-                        keys().map(Key::cache), booleans(), bytes(100), bytes(1000))
+                        keys().map(Key::cache), keys().map(Key::cache), booleans(), bytes(100), bytes(1000))
                 .as(Publication::new);
         kinds.put(
                 PubSubMessage.Data.class,

@@ -10,6 +10,8 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
+import io.murmur.security.Right;
+import io.murmur.security.User;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -127,8 +129,7 @@ public final class Channels implements PubSubBackend.Listener {
 
     /** Brings a message to one connection, as often as it listens. On the connection's loop. */
     public static void tell(ClientSession session, Publication message) {
-        if (!message.cache().isEmpty()
-                && !message.cache().equals(Database.of(session.cache().name()).parent())) {
+        if (!message.cache().isEmpty() && !mayReceive(session, message)) {
             return;
         }
         Subscriptions subscriptions = session.subscriptions();
@@ -148,6 +149,12 @@ public final class Channels implements PubSubBackend.Listener {
                         .push(new Reply.Push(List.of(Reply.bulk(Kind.PATTERN.message()), name, channel, content)));
             }
         }
+    }
+
+    private static boolean mayReceive(ClientSession session, Publication notification) {
+        User user = session.user();
+        return notification.cache().equals(Database.of(session.cache().name()).parent())
+                && (user == null || user.may(Right.READ, notification.source()));
     }
 
     private static Kind kind(Publication message) {

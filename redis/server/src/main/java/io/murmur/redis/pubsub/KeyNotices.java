@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
+import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
@@ -101,7 +102,7 @@ public final class KeyNotices {
         }
         Event event = event(call.request(), key, change);
         if (event != null) {
-            new Notice(listeners(call), key, wanted).tellAll(event, change);
+            new Notice(listeners(call), call.cache().name(), key, wanted).tellAll(event, change);
         }
     }
 
@@ -111,14 +112,15 @@ public final class KeyNotices {
      * @param listeners the cache of those who are told
      * @param command the one of Redis that would have done the same
      */
-    public void changed(String listeners, byte[] key, Set<KeyEvent> wanted, String command, KeyChange change) {
-        new Notice(listeners, key, wanted).tellAll(Objects.requireNonNull(BY_COMMAND.get(command)), change);
+    public void changed(String listeners, Key key, Set<KeyEvent> wanted, String command, KeyChange change) {
+        new Notice(listeners, key.cache(), key.bytes(), wanted)
+                .tellAll(Objects.requireNonNull(BY_COMMAND.get(command)), change);
     }
 
     /** Tells that somebody has looked for a key that is not there. */
     public void missed(CommandCall call, byte[] key) {
         if (call.cache().events().contains(KeyEvent.MISS)) {
-            new Notice(listeners(call), key, call.cache().events()).tell(KeyEvent.MISS, "keymiss");
+            new Notice(listeners(call), call.cache().name(), key, call.cache().events()).tell(KeyEvent.MISS, "keymiss");
         }
     }
 
@@ -127,8 +129,8 @@ public final class KeyNotices {
      *
      * @param listeners the cache of those who are told
      */
-    public void expired(String listeners, byte[] key, Set<KeyEvent> wanted) {
-        new Notice(listeners, key, wanted).tell(KeyEvent.EXPIRED, "expired");
+    public void expired(String listeners, Key key, Set<KeyEvent> wanted) {
+        new Notice(listeners, key.cache(), key.bytes(), wanted).tell(KeyEvent.EXPIRED, "expired");
     }
 
     /** Returns the database of a command as its client sees it, also if a key's prefix has chosen another cache. */
@@ -170,10 +172,12 @@ public final class KeyNotices {
     /** Notice of one key. */
     private final class Notice {
         private final Database database;
+        private final String source;
         private final byte[] key;
         private final Set<KeyEvent> wanted;
 
-        Notice(String listeners, byte[] key, Set<KeyEvent> wanted) {
+        Notice(String listeners, String source, byte[] key, Set<KeyEvent> wanted) {
+            this.source = source;
             this.database = Database.of(listeners);
             this.key = key;
             this.wanted = wanted;
@@ -256,7 +260,7 @@ public final class KeyNotices {
         private void say(String kind, String subject, String content) {
             String channel = "__" + kind + "@" + database.index() + "__:" + subject;
             channels.accept(new Publication(
-                    database.parent(), false, channel.getBytes(ISO_8859_1), content.getBytes(ISO_8859_1)));
+                    database.parent(), source, false, channel.getBytes(ISO_8859_1), content.getBytes(ISO_8859_1)));
         }
     }
 }
