@@ -269,9 +269,9 @@ class FaultTest {
         assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContaining("manifest is missing");
     }
 
-    /** Flipping one of these bits turns version 3 into 2 or 7. */
+    /** Flipping one of these bits turns version 4 into 5 or 0. */
     @ParameterizedTest
-    @CsvSource({"0, 2", "2, 7"})
+    @CsvSource({"0, 5", "2, 0"})
     void rejectsDataFolderOfAnotherFormatVersion(int bit, int version) throws IOException {
         bench.fill(100, 100);
         List<String> tables = bench.files("tables", "");
@@ -281,7 +281,7 @@ class FaultTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll(
                         "manifest/manifest has format version " + version,
-                        "reads only version 3",
+                        "reads only version 4",
                         "use the build that wrote it");
         assertThat(bench.files("tables", "")).isNotEmpty().isEqualTo(tables);
     }

@@ -20,7 +20,7 @@ import java.util.List;
 public final class Manifest {
 
     private static final String NAME = "manifest/manifest";
-    private static final long MAGIC = 0x4D75_726D_4D61_6E33L;
+    private static final long MAGIC = 0x4D75_726D_4D61_6E34L;
     private static final String REMEDY = ", so it is not known which tables count; restore " + NAME
             + " from a copy, or start this node with an empty data folder";
 

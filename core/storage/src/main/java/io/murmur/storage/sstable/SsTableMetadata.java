@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  */
 record SsTableMetadata(SsTable.Facts facts, BlockedBloomFilter filter) {
 
-    private static final long MAGIC = 0x4D75_726D_4661_6334L;
+    private static final long MAGIC = 0x4D75_726D_4661_6335L;
     private static final int CHECKED_FROM = 12;
     private static final int DEATHS_FROM = 52;
 

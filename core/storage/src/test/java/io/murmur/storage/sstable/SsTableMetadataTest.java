@@ -22,15 +22,15 @@ class SsTableMetadataTest {
     private static final String VERSION_3 =
             "TXVybUZhYzNYM5PUAAAAAAAAABQAAAAAAAA//wAAAAAAAAAHAAAAZAAAAAAAEAAAAAAAKgAAAAAAAAAA"
                     + "f/////////8AAAAAAAAACAAAAAAAAAAAAQcAAAADz0Z1V/xihA76M9NOExHGsWQb1Z+NvsaN";
-    private static final String VERSION_4 =
-            "TXVybUZhYzSVJsC2AAAAAAAAABQAAAAAAAA//wAAAAAAAAAHAAAAZAAAAAAAEAAAAAAAKgAAAAAAAAAA"
+    private static final String VERSION_5 =
+            "TXVybUZhYzWVJsC2AAAAAAAAABQAAAAAAAA//wAAAAAAAAAHAAAAZAAAAAAAEAAAAAAAKgAAAAAAAAAA"
                     + "f/////////8AAAAAAAAACAAAAAAAAAAA5lElU6tiyuQcPQ7D9aTEYlPYDhA7gCw//g+BHMLc8oA=";
 
     /** The file has 20 keys. A change to the hash or the filter layout would hide them. */
     @Test
     void readsStoredFileOfCurrentFormat(@TempDir Path folder) throws IOException {
         try (FileDisk disk = FileDisk.open(folder)) {
-            Files.write(folder.resolve("facts"), Base64.getDecoder().decode(VERSION_4));
+            Files.write(folder.resolve("facts"), Base64.getDecoder().decode(VERSION_5));
 
             SsTableMetadata read = SsTableMetadata.read(disk, "facts");
 
