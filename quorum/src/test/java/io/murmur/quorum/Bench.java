@@ -295,6 +295,10 @@ public class Bench {
         return clock;
     }
 
+    public void stepWallClock(Duration step) {
+        time.stepWallClock(step);
+    }
+
     /** Later than any timeout. */
     public long inFiveSeconds() {
         return time.inFiveSeconds();

@@ -16,6 +16,7 @@ public final class HandTime implements Timers {
     private final PriorityQueue<Due> timers =
             new PriorityQueue<>(Comparator.comparingLong(Due::atNanos).thenComparingLong(Due::order));
 
+    private long stepMillis;
     private long nanos = START_NANOS;
     private long timersSet;
 
@@ -38,9 +39,14 @@ public final class HandTime implements Timers {
 
             @Override
             public long wallMillis() {
-                return Bench.WALL_MILLIS + skewMillis + (nanos - START_NANOS) / 1_000_000;
+                return Bench.WALL_MILLIS + skewMillis + stepMillis + (nanos - START_NANOS) / 1_000_000;
             }
         };
+    }
+
+    /** Moves the wall time, but not the monotonic time or the timers. */
+    void stepWallClock(Duration step) {
+        stepMillis += step.toMillis();
     }
 
     @Override

@@ -103,9 +103,12 @@ public final class Expiries implements CellObserver {
                 .filter(cache -> cache.events().contains(KeyEvent.EXPIRED) || reporter.reportsExpiriesOf(cache.name()))
                 .map(CacheSettings::name)
                 .collect(Collectors.toUnmodifiableSet());
-        if (wanted.equals(former)) {
-            return;
+        if (!wanted.equals(former)) {
+            restart();
         }
+    }
+
+    private void restart() {
         beginnings++;
         dues.removeIf(due -> !wanted.contains(due.key().cache()));
         dueOf.keySet().removeIf(key -> !wanted.contains(key.cache()));
@@ -219,7 +222,14 @@ public final class Expiries implements CellObserver {
                 look(due, cache);
             }
         }
-        later(LOOK_EVERY, this::look);
+        later(LOOK_EVERY, () -> {
+            if (environment.clock().wallMillis() < now - TAKE_OVER_AFTER.toMillis()) {
+                // The node started with a fast clock, so its scan skipped values that have not expired yet.
+                restart();
+            } else {
+                look();
+            }
+        });
     }
 
     private void look(Due due, CacheSettings cache) {

@@ -101,6 +101,19 @@ class ExpiriesTest {
     }
 
     @Test
+    void reportsStoredValueAfterFastClockIsCorrected() {
+        bench.stepWallClock(Duration.ofHours(-5));
+        Key key = keyOwned(0);
+        Cell.Live value = expiringIn(SECOND_OF_TIME);
+        bench.storage.held.put(key, value);
+
+        bench.pass(Duration.ofMillis(1_100));
+        answerAll(value);
+
+        assertThat(told).containsExactly(key);
+    }
+
+    @Test
     void whatWasWrittenAnewMeanwhileIsNotToldOf() {
         Key key = keyOwned(0);
         hold(key, expiringIn(SECOND_OF_TIME));
